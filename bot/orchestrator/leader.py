@@ -97,7 +97,7 @@ class Leader:
         kept = {type(work): work for work in self._features if work.persistent and not persistent}
         self._features = tuple(kept.get(type(work), work) for work in self._works())
         self._received, self._decided = self._hooks("received"), self._hooks("decided")
-        self._taking_over = self._is_outgrown()
+        self._taking_over = context.contact.taking_over = self._is_outgrown()
         context.scheduler.start(self._surveying.run())
         context.scheduler.start(self._deciding.run())
         if self._taking_over:

@@ -18,11 +18,13 @@ class Contact:
     """``polls``: no webhooks come. ``unreachable``: why GitHub does not answer since ``lost_at``, if so.
 
     ``failing``: why the last poll of a repository failed. The poller sets ``polled``, which returns when each
-    repository was last read, and ``check``, which has it ask GitHub soon.
+    repository was last read, and ``check``, which has it ask GitHub soon. ``taking_over``: the poller has not begun,
+    since the survey of a scan's or a token's folder comes first.
     """
 
     def __init__(self, warn: Callable[[str], None], *, polls: bool) -> None:
         self.polls = polls
+        self.taking_over = False
         self.unreachable: str | None = None
         self.lost_at = self._answered_at = Instant(0)
         self.failing: dict[RepoId, str] = {}
@@ -30,6 +32,7 @@ class Contact:
         self.check: Callable[[], None] = lambda: None
         self._warn = warn
         self._held: deque[str] = deque(maxlen=MOST_HELD)
+        self._said: set[str] = set()
         self._resting: dict[Signal, None] = {}
 
     @property
@@ -43,12 +46,16 @@ class Contact:
         times = (at for repo, at in self.polled().items() if repo not in self.failing)
         return min((self._answered_at, *times))
 
-    def warn(self, failure: str) -> None:
-        """Warn of a failed call, once the poller has found that it is no outage."""
+    def warn(self, failure: str, retry: str = "") -> None:
+        """Warn of a failed call, once the poller has found that it is no outage. Without it, once for each reason."""
         if not self.polls:
-            self._warn(failure)
+            self._warn(failure + retry)
+        elif self.taking_over:
+            if failure not in self._said:
+                self._said.add(failure)
+                self._warn(f"{failure}; ecos keeps trying")
         elif not self.offline:
-            self._held.append(failure)
+            self._held.append(failure + retry)
             self.check()
 
     def lose(self, why: str, now: Instant) -> None:
@@ -64,6 +71,9 @@ class Contact:
 
     def answered(self, now: Instant) -> None:
         self._answered_at = now
+        if self._said:
+            self._said.clear()
+            self._warn("the survey has succeeded, and polling begins")
         while self._held:
             self._warn(self._held.popleft())
         if self.unreachable is None:

@@ -199,10 +199,12 @@ class Context:
 
     def put_off(self, work: str, why: str, failures: int, name: str = "") -> Instant:
         """Report why ``work`` waits after ``failures`` in a row, and return the retry time. ``name``: for logs."""
-        wait = self.limits.pause(failures)
+        wait, polling = self.limits.pause(failures), self.limits.polling
+        if polling and self.contact.polls and self.contact.taking_over:  # no poller ends the wait
+            wait = min(wait, polling.retry)
         again = Instant(self.now + wait)
         self.delays.note(work, why, again, self.now)
-        self.contact.warn(f"{name or work}: {why}; asked again in {wait / 1000:.0f} s")
+        self.contact.warn(f"{name or work}: {why}", f"; asked again in {wait / 1000:.0f} s")
         return again
 
     async def rest(self, again: Instant) -> None:

@@ -81,11 +81,13 @@ def test_an_app_that_is_not_installed_yet_waits_and_loses_nothing() -> None:
     harness = busy()
     harness.act(acts.Uninstall("anna", "gerivdb"))
     harness.restart(None)
-    assert "the App has no repository of gerivdb" in harness.warnings[0]
+    (warning,) = harness.warnings
+    assert "the App has no repository of gerivdb" in warning
     assert harness.links() == LINKS
     assert harness.restart("anna").links() == LINKS, "the token can go on"
     harness.restart(None).act(acts.Install("anna", "gerivdb"))
     harness.wait(HOUR).flow()
+    assert harness.warnings[-1] == "the survey has succeeded, and polling begins"
     assert not any(map(is_made_up, harness.state.installations))
     assert harness.links() == LINKS
 
