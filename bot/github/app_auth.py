@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 from bot.errors import Misconfigured, Outage
 from bot.github.limits import is_limit
 from bot.github.objects import instant, parse
-from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
+from bot.github.port import REFUSED, Answer, Call, NoAnswer, NoToken, Outcome
 from bot.system.tasks import cancel
 from bot.vocabulary import Duration, InstallationId, Instant
 
@@ -102,18 +102,20 @@ class UserAuth:
         read: Callable[[], Token | None],
         now: Callable[[], Instant],
     ) -> None:
-        self.token, self._read, self._now = token, read, now
+        self.token, self.source, self._read, self._now = token, source, read, now
         remedy = "run `gh auth login`" if source == "gh" else "replace it, and start ecos again"
-        self.refusal = f"the token from {source} is refused and may have expired: {remedy}"
+        self.refusal = f"the token from {source} {REFUSED}: {remedy}"
         self._read_at = Instant(0)
+        self._reading = asyncio.Lock()
 
     async def renewed(self, refused: Token) -> bool:
-        """Whether there is another token than the ``refused`` one by now."""
-        if self.token is refused and abs(self._now() - self._read_at) >= REREAD:
-            self._read_at = self._now()
-            with suppress(Misconfigured):
-                current = await asyncio.to_thread(self._read)
-                self.token = current or refused
+        """Whether there is another token than the ``refused`` one by now. Concurrent callers share one look."""
+        async with self._reading:
+            if self.token is refused and abs(self._now() - self._read_at) >= REREAD:
+                self._read_at = self._now()
+                with suppress(Misconfigured):
+                    current = await asyncio.to_thread(self._read)
+                    self.token = current or refused
         return self.token.value != refused.value
 
 

@@ -1,6 +1,6 @@
 """Checks the App on GitHub: permissions, events, webhook, installations, rate limits and clock. The bot asks GitHub."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
@@ -25,6 +25,8 @@ GitHubAnswer = Mapping[str, Any]
 """GitHub's answer as the bot returns it: ``status``, ``headers`` and ``body``, or ``reason``."""
 Ask = Callable[[str, int | None], GitHubAnswer]
 """Lets the bot request a path from GitHub, as the App or as one of its installations."""
+Events = Collection[str]
+"""Those of the App that an installation has to accept."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,11 +62,17 @@ def registered(ask: Ask, *, keyless: bool) -> Registered | None:
 
 
 def registration(
-    ask: Ask, owners: frozenset[str], now: Callable[[], Instant], *, keyless: bool = False
+    ask: Ask,
+    owners: frozenset[str],
+    now: Callable[[], Instant],
+    *,
+    keyless: bool = False,
+    polls: bool = False,
 ) -> Iterator[Finding]:
     """All lines about the App. ``owners``: those whose events are handled, case-folded; if empty, all are.
 
-    ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself.
+    ``keyless``: the bot is a PBFT replica, for which the executor asks only about the App itself. An App that
+    ``polls`` needs no webhook and no events.
     """
     answer = ask(APP, None)
     at = Instant(answer.get("at", now()))  # the bot signs by its own clock
@@ -76,15 +84,15 @@ def registration(
         yield wrong("GitHub", f"{outage}: check {causes} and ECOS_GITHUB_API_URL{where}")
         yield skip("App", "its permissions, events, webhook and deliveries were not checked")
         if "date" in answer.get("headers", ()):  # a wrong clock is one cause of a refusal
-            yield _clock(answer, at)
+            yield clock(answer, at)
         return
     yield ok("GitHub", f"the App is {app.slug}, number {app.id}")
-    yield _clock(answer, at)
+    yield clock(answer, at)
     yield from _permissions(app.permissions or {})
-    yield from _events(app.events or ())
+    yield from () if polls else _events(app.events or ())
     if not keyless:
-        yield from _hook(ask(HOOK, None))
-        yield from _installations(ask, owners, app)
+        yield from () if polls else _hook(ask(HOOK, None))
+        yield from _installations(ask, owners, app, () if polls else app.events or ())
 
 
 def _permissions(held: Mapping[str, str]) -> Iterator[Finding]:
@@ -148,7 +156,7 @@ def _hook(answer: GitHubAnswer) -> Iterator[Finding]:
         yield warn("webhook, certificate", "GitHub does not check it: enable SSL verification")
 
 
-def _installations(ask: Ask, owners: frozenset[str], app: App) -> Iterator[Finding]:
+def _installations(ask: Ask, owners: frozenset[str], app: App, events: Events) -> Iterator[Finding]:
     answer = ask(INSTALLATIONS, None)
     try:
         grants = parse(answered(answer), list[Grant], "installations")
@@ -158,10 +166,12 @@ def _installations(ask: Ask, owners: frozenset[str], app: App) -> Iterator[Findi
     if not grants:
         yield wrong("installations", "none: install the App")
     for grant in grants:
-        yield from _installation(grant, ask, owners, app)
+        yield from _installation(grant, ask, owners, app, events)
 
 
-def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> Iterator[Finding]:
+def _installation(
+    grant: Grant, ask: Ask, owners: frozenset[str], app: App, events: Events
+) -> Iterator[Finding]:
     login = actor(grant.account).login
     about = f"installation {login}"
     if grant.suspended_at is not None:
@@ -172,7 +182,7 @@ def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> I
     if owners and login.casefold() not in owners:
         yield warn(about, "the policy does not list this owner: its events are ignored")
         return
-    pending = tuple(_not_accepted(grant, app))
+    pending = tuple(_not_accepted(grant, app, events))
     for name in pending:
         say = warn if name.partition(":")[0] in OPTIONAL else wrong
         kind = "permission" if ":" in name else "event"
@@ -182,15 +192,15 @@ def _installation(grant: Grant, ask: Ask, owners: frozenset[str], app: App) -> I
         )
     if not pending:
         yield ok(about, "has accepted all that the App asks for")
-    yield _rate(f"rate limit of {login}", ask(RATE_LIMIT, grant.id))
+    yield rate(f"rate limit of {login}", ask(RATE_LIMIT, grant.id))
 
 
-def _not_accepted(grant: Grant, app: App) -> Iterator[str]:
+def _not_accepted(grant: Grant, app: App, subscribed: Events) -> Iterator[str]:
     """What ecos needs and the App asks for, and the installation does not give yet."""
     for name in lacking(grant.permissions):
         if name not in lacking(app.permissions or {}):
             yield f"{name}: {PERMISSIONS[name]}"
-    heard, subscribed = grant.events, app.events or ()
+    heard = grant.events
     if heard is not None:
         yield from (event for event in EVENTS if event in subscribed and event not in heard)
 
@@ -208,7 +218,7 @@ class _Limits(Shape):
     resources: _Resources
 
 
-def _rate(about: str, answer: GitHubAnswer) -> Finding:
+def rate(about: str, answer: GitHubAnswer) -> Finding:
     try:
         core = parse(answered(answer), _Limits, "the rate limit").resources.core
     except Outage as outage:
@@ -217,14 +227,15 @@ def _rate(about: str, answer: GitHubAnswer) -> Finding:
     return say(about, f"{core.remaining} of {core.limit} requests left this hour")
 
 
-def _clock(answer: GitHubAnswer, at: Instant) -> Finding:
+def clock(answer: GitHubAnswer, at: Instant, *, signs: bool = True) -> Finding:
+    """Only an App ``signs`` with the time."""
     try:
         theirs = parsedate_to_datetime(answer["headers"].get("date", ""))
     except ValueError:
         return warn("clock", "cannot be checked: GitHub named no date")
     off = (at - round(theirs.timestamp() * 1000)) / 1000
     words = f"{off:+.0f} s from GitHub's"
-    if abs(off) * 1000 >= BACK_DATED:
+    if signs and abs(off) * 1000 >= BACK_DATED:
         return wrong(
             "clock",
             f"{words}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP",
