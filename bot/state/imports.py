@@ -63,12 +63,16 @@ def token_installation(owner: UserId) -> InstallationId:
     return InstallationId(TOKENS + owner)
 
 
+def is_of_token(installation: InstallationId) -> bool:
+    return installation >= TOKENS
+
+
 def is_scan(installation: InstallationId | None) -> bool:
     return installation is not None and installation < 0
 
 
 def is_made_up(installation: InstallationId) -> bool:
-    return not 0 <= installation < TOKENS
+    return is_scan(installation) or is_of_token(installation)
 
 
 def outgrown(state: State, *, as_user: bool) -> list[InstallationId]:
