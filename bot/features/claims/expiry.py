@@ -71,7 +71,7 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
     item, claim = due.item, CLAIMS.of(state).get(due.item)
     if claim is None:
         return ()
-    pull, wake = deciding_pull(item, state), _next_time(claim)
+    pull, wake = deciding_pull(item, state), next_time(claim)
     if pull is not None and not pull.is_open_pull:
         return (ClaimEnded(item, End.MERGED),)
     if not is_workable(item, state):
@@ -113,7 +113,7 @@ def _registered(holder: Holder, state: State) -> bool:
     return bool(agent and (not agent.user or user_of(agent, state)))
 
 
-def _next_time(claim: Claim) -> Instant | None:
+def next_time(claim: Claim) -> Instant | None:
     """The holder is warned when a fifth of its time is left."""
     if claim.stage is Stage.DONE:
         return Instant(claim.seen + DAY)  # GitHub has not closed it
@@ -137,7 +137,7 @@ class ClaimWatcher(FeatureWorker):
             if due := self._due():
                 await scheduler.together([self._propose(one) for one in due])
             looked, claims = context.now, CLAIMS.of(context.state).values()
-            times = (*map(_next_time, claims), Instant(context.since + GRACE) if claims else None)
+            times = (*map(next_time, claims), Instant(context.since + GRACE) if claims else None)
             if context.contact.polls and any(at and at <= looked for at in times[:-1]):
                 times += (context.next_poll(),)
             await changed.wait(
@@ -159,7 +159,7 @@ class ClaimWatcher(FeatureWorker):
         if context.contact.polls:
             if periods := missed(item, state, context.absences):
                 return ClaimInterrupted(item, periods)
-            wake = _next_time(claim)
+            wake = next_time(claim)
             if wake is not None and wake <= now:
                 if not context.has_read(Instant(0) if claim.holder.agent else wake, item.repo):
                     due, now = ClaimDue(item, may_expire=False), Instant(wake - 1)

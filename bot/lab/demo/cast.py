@@ -44,6 +44,7 @@ class Cast:
             raise UserMistake(f"{line}{error_text}") from refused
 
     async def _perform(self, act: StoryAct) -> None:
+        await self.stage.approach(act.at)
         if act.verb not in AGENT_VERBS:
             self.stage.perform(act)
             return

@@ -25,6 +25,7 @@ from bot.config.policy import policy_in
 from bot.config.research import stand_ins_at
 from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
+from bot.features.claims.expiry import next_time
 from bot.features.drafts.table import OPEN
 from bot.lab.demo.chaos import FASTER, Chaos
 from bot.lab.demo.chaos import TIMEOUTS as CHAOS_TIMEOUTS
@@ -49,6 +50,7 @@ from bot.lab.sandbox.world import World
 from bot.messaging.jsonrpc import LONGEST
 from bot.record.policy import Policy
 from bot.running import Running
+from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, Duration, Instant
 
 GLANCE_S = 0.005
@@ -106,6 +108,17 @@ class DemoRun:
             self.clock.leap(Instant(self.clock() + 1))
         self.box.touched()
         self.run.bot.shell.roused()  # timers are due after the leap, also if the act sent no webhook
+
+    async def approach(self, at: Instant) -> None:
+        """Stop at each time before ``at`` when a claim changes: if ecos polls, it extends one that it is late for."""
+        while self.polled is not None:
+            times = map(next_time, CLAIMS.of(self.run.bot.state).values())
+            due = min((t for t in times if t and self.clock() < t < at), default=None)
+            if due is None:
+                return
+            self.clock.leap(due)
+            self.run.bot.shell.roused()
+            await self.rest()
 
     async def rest(self) -> None:
         """Wait until everything that was started has ended. Raises the error that ended the bot."""
