@@ -12,6 +12,7 @@ PEERS := .peers
 CLIENTS := .clients
 REDIS := .redis
 FUZZ := .fuzz
+WINDOWS := .windows
 SECONDS ?= 600
 READERS ?= links commands plans papers configuration updates
 CONDA := $(shell command -v micromamba || command -v mamba || command -v conda)
@@ -23,7 +24,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-redis redis etcd links references fuzz reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links references fuzz reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -105,7 +106,7 @@ pytest: setup ## only run the tests
 	@MAKEFLAGS= $(PYTEST)
 
 # The folders of tests/ in each part. `rest` has all that no other part has.
-LONG_PARTS := simulation replica properties processes groups rest
+LONG_PARTS := simulation replica properties processes groups windows rest
 FOLDERS.simulation := lab/simulation consensus
 FOLDERS.replica := replica orchestrator promises
 FOLDERS.properties := properties work record state text fuzz
@@ -123,6 +124,22 @@ test-long: setup clients ## all tests, with the seeds, faults and crashes that m
 long-%:
 	@echo '· $*'
 	@MAKEFLAGS= ECOS_LONG=1 $(PYTEST) $(or $(call PATHS,$*),$(REST))
+
+long-windows: test-windows ;
+
+# The tests run under Wine too, as the workflow runs them on Windows. Wine needs pipes for input and output.
+WINE = true | env -u PYTHONPATH $(WINDOWS)/wine $(WINDOWS)/venv/Scripts/python.exe
+
+test-windows: SHELL := bash -o pipefail
+test-windows: setup $(WINDOWS)/.locked ## the installed wheel with Python for Windows (needs Wine, MinGW, and micromamba or conda)
+	@$(BIN)/mypy --strict --platform win32 --cache-dir .mypy_cache/windows bot tests/systems
+	@$(BIN)/python -m pip wheel --quiet --no-build-isolation --no-deps --no-index --wheel-dir $(WINDOWS) .
+	@$(WINE) -m pip install --quiet --no-deps --no-index --no-compile --force-reinstall --find-links $(WINDOWS) ecos 2>&1 | cat
+	@$(WINE) -m pytest -q --confcutdir tests/systems tests/systems 2>&1 | cat
+
+$(WINDOWS)/.locked: requirements/dev.txt requirements/crew.txt tests/systems/wine.sh | $(UV)
+	@tests/systems/wine.sh $(WINDOWS) "$(CONDA)" $(UV)
+	@touch $@
 
 test-faults: setup ## groups of processes under kills, freezes, bad disks and cut links; SEED=2 for other faults
 	@$(MAKE) --silent etcd || true
@@ -252,5 +269,5 @@ lock: | $(BIN)/python ## choose the newest allowed versions again and write requ
 	wc -l requirements/*.txt
 
 clean: ## remove .venv, .venv-crew and every cache
-	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
+	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) $(WINDOWS) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +

@@ -17,6 +17,7 @@ from bot.log.snapshots import Snapshots
 from bot.messaging.bus.choice import open_bus
 from bot.replica import Duty
 from bot.system.clock import wall_clock
+from bot.system.files import remove_file
 from bot.system.private_files import write_private
 from bot.system.supervisor import Task, attempt
 
@@ -103,7 +104,7 @@ async def running(
         dashboard = await _dashboard(stack, bot, adapters) if settings.dashboard else None
         url, address = url_of(listening), address_in(settings.data_dir)
         write_private(address, f"{url}\n")
-        stack.callback(address.unlink, missing_ok=True)
+        stack.callback(remove_file, address)
         yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard)
 
 

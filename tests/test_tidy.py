@@ -48,6 +48,19 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
     ),
 }
 
+OF_ONE_SYSTEM = re.compile(
+    r"import (?:fcntl|filelock|grp|msvcrt|pwd|resource|select|selectors|termios|tty|uvloop|win32\w+|bot.system.windows)"
+    r"|os\.(?:fork|kill|killpg|nice|[gs]et\w*[ugs]id|setpgrp|f?ch(?:mod|own)|symlink|sched_\w+|O_(?!RDONLY)\w+)"
+    r"|signal\.(?:SIG(?!INT|TERM|_)\w+|sigwait|pthread_\w+|alarm)|shutil\.which|socket\.(?:AF_UNIX|SO_REUSE\w+)"
+    r"|\.(?:st_[ug]id|st_mode|chmod|symlink_to|add_signal_handler|connect_(?:read|write)_pipe)"
+)
+# What only `ecos orchestrate` and the groups of the demo run. They refuse to start on Windows.
+POSIX_ONLY = {
+    "bot/cli/admin/supervised.py": {"os.kill"},
+    "bot/cluster/group/local.py": {".symlink_to"},
+    "bot/lab/demo/pbft_replica.py": {".connect_read_pipe"},
+}
+
 NAMES_THAT_SAY_NOTHING = {"utils", "util", "common", "helpers", "helper", "core", "misc", "shared"}
 
 NEVER_WRITTEN = {
@@ -77,6 +90,7 @@ GENERATED_OR_FOREIGN = {
     ".redis",
     ".etcd",
     ".fuzz",
+    ".windows",
     ".hypothesis",
     "node_modules",
     "__pycache__",
@@ -231,6 +245,65 @@ def test_nothing_depends_on_the_hash_seed() -> None:
     assert calls == []
 
 
+def test_only_one_package_knows_the_operating_system() -> None:
+    """Most of these are missing on Windows; the others mean something else there."""
+    uses = [
+        f"{path_of(file)}:{getattr(node, 'lineno', 0)}: {name}"
+        for file, tree in parsed().items()
+        for node in ast.walk(tree)
+        if file.parent.name != "system"
+        for name in _names(node)
+        if OF_ONE_SYSTEM.fullmatch(name) and name not in POSIX_ONLY.get(path_of(file), ())
+    ]
+
+    assert uses == []
+
+
+def _names(node: ast.AST) -> list[str]:
+    match node:
+        case ast.Import(names):
+            return [f"import {alias.name}" for alias in names]
+        case ast.ImportFrom(module, names):
+            return [f"import {module}", *(f"{module}.{alias.name}" for alias in names)]
+        case ast.Attribute(ast.Name(owner), name):
+            return [f"{owner}.{name}", f".{name}"]
+        case ast.Attribute(_, name):
+            return [f".{name}"]
+        case _:
+            return []
+
+
+def test_no_text_is_in_the_encoding_of_the_locale() -> None:
+    """On Windows that is not UTF-8."""
+    position = {"read_text": 0, "write_text": 1}
+    calls = [
+        f"{path_of(file)}:{node.lineno}"
+        for file, tree in parsed().items()
+        for node in ast.walk(tree)
+        if isinstance(node, ast.Call) and "encoding" not in {word.arg for word in node.keywords}
+        for name in [getattr(node.func, "attr", "")]
+        if len(node.args) <= position.get(name, -1)
+        or (name in ("open", "fdopen") and any(map(_is_text_mode, node.args)))
+        or getattr(node.func, "id", "") == "open"
+        or (name in ("run", "Popen") and "text" in {word.arg for word in node.keywords})
+    ]
+
+    assert calls == []
+
+
+def _is_text_mode(node: ast.expr) -> bool:
+    return isinstance(node, ast.Constant) and node.value in ("r", "w", "a", "x", "r+", "w+")
+
+
+def test_a_clone_works_on_windows() -> None:
+    names = [path_of(file) for file, _ in written_files()]
+
+    assert [name for name in names if (ROOT / name).is_symlink()] == []
+    assert [name for name in names if re.search(r'[<>:"|?*]', name)] == []
+    assert len({name.lower() for name in names}) == len(names)
+    assert (ROOT / "app.yml").read_bytes() == (ROOT / "bot/cli/new_app/app.yml").read_bytes()
+
+
 def test_the_glossary_is_in_order() -> None:
     glossary = (ROOT / "docs/dev/glossary.md").read_text("utf-8")
     words = re.findall(r"^\| ([^|]+) \|", glossary, re.MULTILINE)[1:]
@@ -274,7 +347,7 @@ def test_the_locks_agree_with_one_another_and_cover_what_is_asked_for() -> None:
     }
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
     needed = project["project"]["dependencies"] + project["project"]["optional-dependencies"]["bus"]
-    asked = {re.split(r"[\[<>=]", d)[0] for d in needed}
+    asked = {re.split(r"[\[<>=;]", d)[0] for d in needed}
 
     assert asked <= {pin.partition("==")[0] for pin in locks["base"]}
     assert locks["base"] <= locks["dev"]

@@ -37,6 +37,25 @@ jobs:
           REDIS_SERVER: redis-server
           ETCD: etcd
 
+  # What a user of one machine does, with the installed package. `make test-windows` runs the same under Wine.
+  systems:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.13"
+      - run: "python -m pip install --no-deps --require-hashes --only-binary :all: -r requirements/dev.txt -r requirements/crew.txt"
+      - run: python -m pip install --no-deps --no-build-isolation --no-index .
+      - run: python -m pytest --confcutdir tests/systems tests/systems
+
   # Built and started as docs/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
   container:
     runs-on: ubuntu-latest

@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [simulation, replica, properties, processes, groups, rest]
+        part: [simulation, replica, properties, processes, groups, windows, rest]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -30,6 +30,10 @@ jobs:
       - run: make setup PYTHON=python
       - run: make conformance-data
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
+      - run: |
+          sudo apt-get install --yes --no-install-recommends wine wine64 gcc-mingw-w64-x86-64-win32
+          echo "$CONDA/condabin" >> "$GITHUB_PATH"
+        if: matrix.part == 'windows'
       - run: make test-long PARTS=${{ matrix.part }} JOBS=4
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance

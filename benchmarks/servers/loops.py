@@ -5,7 +5,7 @@ import os
 import signal
 
 from benchmarks.servers.run import until_told
-from bot.crews.supervisor import stand_back
+from bot.system.own_process import stand_back
 
 
 def _loop() -> int:

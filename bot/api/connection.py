@@ -8,7 +8,6 @@ state, and ``pyproject.toml`` pins uvicorn.
 """
 
 import asyncio
-import resource
 from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -20,6 +19,7 @@ from uvicorn.protocols.utils import ClientDisconnected
 from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 from uvicorn.server import ServerState
 
+from bot.system.files import open_file_limit
 from bot.webhooks.client_limits import RETRY_AFTER, Quota, address_of
 
 STREAMS = "ecos.streams"
@@ -37,8 +37,7 @@ class Limits:
 
 def usual_limits() -> Limits:
     """At most half of the files that the process may open: the ledger, crews and calls to GitHub need some, too."""
-    files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    return Limits(Quota(in_all=min(512, files // 2), by_address=64))
+    return Limits(Quota(in_all=min(512, open_file_limit() // 2), by_address=64))
 
 
 class Connection(HttpToolsProtocol):

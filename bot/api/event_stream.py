@@ -1,7 +1,6 @@
 """``GET /events``: server-sent events. https://html.spec.whatwg.org/multipage/server-sent-events.html."""
 
 import asyncio
-import resource
 from collections import Counter
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
@@ -25,6 +24,7 @@ from bot.messaging.events.inbox import holder_of
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
 from bot.messaging.group import Group
 from bot.record.clients import Grant
+from bot.system.files import open_file_limit
 from bot.webhooks.request_body import Disconnected, Refused
 
 HEARTBEAT = 15.0
@@ -58,7 +58,7 @@ class Stream:
         self._feed = feed
         self._access = access
         self._caller = caller
-        self._most = min(MOST_READERS, resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 4)
+        self._most = min(MOST_READERS, open_file_limit() // 4)
         self._closed = False
         self._blocks: dict[str, tuple[Event, Format, bytes]] = {}
         self.readers = Counter[str]()

@@ -3,6 +3,8 @@
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
+from bot.system.shell import program_name
+
 TOOL, COMMENT, ABOUT = "agents.work", "plans.comment_commands", "about"
 """The modules of the tools of agents, of what is also a command in comments, and of help."""
 COMPLETING = "_ECOS_COMPLETE"
@@ -25,7 +27,7 @@ class Entry(NamedTuple):
     def typed(self) -> str:
         """Items are quoted: some shells read ``#``."""
         words = (f"'{word}'" if "#" in word else word for word in self.example.split())
-        return " ".join(("ecos", self.name, *words))
+        return " ".join((program_name(), self.name, *words))
 
     @property
     def path(self) -> str:

@@ -8,7 +8,6 @@ import sys
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from importlib import import_module
-from io import TextIOWrapper
 from typing import TYPE_CHECKING
 
 import click
@@ -16,6 +15,7 @@ import click
 from bot import __version__
 from bot.cli.index import ABOUT, COMMENT, COMPLETING, ENTRIES, EVERYDAY, GROUPS, LOST_ITEM, TOOL
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
+from bot.system.shell import is_closed_pipe, prepare_streams, program_name, renamed
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem
@@ -30,6 +30,9 @@ _WITHOUT_LOGS = (TOOL, ABOUT)
 
 class Commands(click.Group):
     """The commands of ``index.py``. Only the one that is used is imported."""
+
+    def get_help(self, ctx: click.Context) -> str:
+        return renamed(super().get_help(ctx))
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         return [*ENTRIES]
@@ -122,8 +125,7 @@ def main(
     def redaction(text: str) -> str:
         return terminal().redaction(text)
 
-    if isinstance(sys.stdout, TextIOWrapper) and sys.stdout.errors == "strict":
-        sys.stdout.reconfigure(errors="replace")  # a pipe's encoding may lack a character
+    prepare_streams()
     try:
         code = _run(list(sys.argv[1:] if arguments is None else arguments), terminal)
         sys.stdout.flush()
@@ -136,10 +138,10 @@ def main(
         return _complain(redaction(str(error)), FAILED)
     except (KeyboardInterrupt, click.Abort):
         return INTERRUPTED
-    except BrokenPipeError:
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # the reader closed the pipe
-        return FAILED
     except Exception as error:  # noqa: BLE001 any other error is a bug in ecos: print its traceback
+        if is_closed_pipe(error):
+            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+            return FAILED
         if isinstance(error, BrokenInvariant) and isinstance(error.__cause__, Outage):
             return _complain(redaction(str(error)), BROKEN)  # such as a full disk
         import traceback  # noqa: PLC0415
@@ -149,7 +151,7 @@ def main(
 
 def _run(arguments: list[str], terminal: Callable[[], "Terminal"]) -> int:
     variable = "" if arguments else COMPLETING  # a shell asks without arguments
-    code = ecos.main(arguments, "ecos", variable, standalone_mode=False, obj=terminal)
+    code = ecos.main(arguments, program_name(), variable, standalone_mode=False, obj=terminal)
     return code if isinstance(code, int) else FINE
 
 
@@ -165,5 +167,5 @@ def _usage(wrong: click.UsageError) -> str:
 
 
 def _complain(sentence: str, code: int) -> int:
-    click.echo(sentence, err=True)
+    click.echo(renamed(sentence), err=True)
     return code

@@ -14,6 +14,7 @@ from bot.config.values import Faults, http_address, key_file, repeated, whole_nu
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
 from bot.record.draft import Spent
+from bot.system.places import SYSTEM_VARIABLES, interpreter_in
 from bot.vocabulary import Duration
 
 KEY_FILE = "ECOS_LLM_KEY_FILE"
@@ -21,6 +22,7 @@ BUDGETS = ("ECOS_LLM_RUN_BUDGET", "ECOS_LLM_DAY_BUDGET")
 PASSED_ON = (
     *("PATH", "LANG", "LC_ALL", "SSL_CERT_FILE", "SSL_CERT_DIR"),
     *("HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY", "https_proxy", "http_proxy", "no_proxy"),
+    *SYSTEM_VARIABLES,
 )
 """All variables of the bot's environment that crews get: how programs are found, and how a provider is reached."""
 
@@ -71,7 +73,7 @@ def crew_python(text: str = "") -> Path:
         return Path(text).absolute()
     if find_spec("crewai") is not None:
         return Path(sys.executable)
-    return Path(f"{sys.prefix}-crew", "bin", "python")
+    return interpreter_in(Path(f"{sys.prefix}-crew"))
 
 
 def _model(name: str) -> str:

@@ -5,7 +5,8 @@ from pathlib import Path
 from secrets import token_urlsafe
 
 from bot.errors import Misconfigured
-from bot.system.private_files import make_private, write_private
+from bot.system.files import remove_file
+from bot.system.private_files import make_private, make_private_folder, write_private
 from bot.vocabulary import ReplicaId
 
 _ID = "replica.id"
@@ -80,7 +81,7 @@ def private_files(folder: Path) -> list[Path]:
 
 def make_folder(folder: Path) -> None:
     try:
-        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        make_private_folder(folder)
     except OSError as error:
         raise Misconfigured(
             f"ECOS_DATA_DIR: {folder} cannot be made ({error.strerror}): "
@@ -108,15 +109,15 @@ def replica_id(folder: Path) -> ReplicaId:
     """The id is kept beside the ledger and lost with it: it must never be used with another ledger."""
     path = folder / _ID
     make_private(path)
-    if not path.read_text():
-        path.write_text(f"{uuid.uuid4()}\n")
-    return ReplicaId(path.read_text().strip())
+    if not path.read_bytes():
+        write_private(path, f"{uuid.uuid4()}\n")
+    return ReplicaId(path.read_text("utf-8").strip())
 
 
 def operator_token(folder: Path, given: str | None = None) -> str:
     """Write a new token; done at every start."""
     token = given or token_urlsafe(32)
     path = token_in(folder)
-    path.unlink(missing_ok=True)  # whoever has the old file open must not read the new token
+    remove_file(path)  # whoever has the old file open must not read the new token
     write_private(path, token)
     return token

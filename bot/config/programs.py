@@ -1,10 +1,10 @@
 """Asks ``git`` and ``gh``, which may be missing. The current folder may be a checkout that somebody else wrote."""
 
-import shutil
 import subprocess
 from pathlib import Path
 
 from bot.errors import Misconfigured
+from bot.system.places import find_program
 
 TIMEOUT = 30
 """Seconds; ``gh`` may wait for a keyring."""
@@ -12,8 +12,8 @@ TIMEOUT = 30
 
 def output_of(program: str, *arguments: str, folder: Path | None = None) -> str | None:
     """``None`` if the program is missing or fails. One in the current folder is never run."""
-    found = shutil.which(program)
-    if found is None or not Path(found).is_absolute():
+    found = find_program(program)
+    if found is None:
         return None
     try:
         done = subprocess.run(  # noqa: S603 no shell, and no argument comes from a file

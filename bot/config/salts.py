@@ -10,7 +10,8 @@ _BLOCK = Struct(f"{SALT_BYTES - LEAD_BYTES}s" * 256)
 """Random bytes are fetched for many salts at once, since a webhook needs up to four and each fetch is a system call."""
 
 _unused: list[bytes] = []
-os.register_at_fork(after_in_child=_unused.clear)
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_unused.clear)
 
 
 def salt() -> bytes:

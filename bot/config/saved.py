@@ -1,6 +1,5 @@
 """The settings file in the data folder: lines ``NAME=value``, which ecos reads as a shell does."""
 
-import os
 import re
 import shlex
 from collections.abc import Iterator, Mapping
@@ -12,6 +11,8 @@ from bot.config.plain_text import NotText, read_text
 from bot.config.programs import refuse_tracked
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured
+from bot.system.private_files import how_to_be_owner, how_to_give, how_to_hide, is_exposed, is_own
+from bot.system.shell import WINDOWS
 
 _HEAD = """\
 # Settings of ecos, which reads them from this file in its data folder. What the environment sets comes first.
@@ -26,6 +27,7 @@ _SWALLOWED = re.compile(r"\n\s*(?:export\s+)?[A-Za-z]+_\w+=")
 _WORD = r"""(?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*"""
 _VALUE = re.compile(rf"({_WORD})(?:\s+#.*)?")
 """One word of a shell, and perhaps a comment behind it."""
+_BACKSLASHES = re.compile(r"""'[^']*'|"[^"]*"|\\""")
 
 
 def with_saved(environment: Mapping[str, str]) -> Mapping[str, str]:
@@ -64,8 +66,7 @@ def _rows(folder: Path) -> list[str]:
     """Each setting or other line of the file, if any. Raises Misconfigured if it cannot be read, or others can."""
     path = settings_in(folder)
     try:
-        status = path.stat()
-        text = read_text(path)
+        text, own, exposed = read_text(path), is_own(path), is_exposed(path)
     except (FileNotFoundError, NotADirectoryError):
         return []
     except NotText as error:
@@ -73,15 +74,15 @@ def _rows(folder: Path) -> list[str]:
     except OSError as error:
         raise Misconfigured(
             f"{path} cannot be read ({error.strerror}): run ecos as the user to whom the file belongs, "
-            f"or give the folder to ecos's user with `sudo chown -R USER {shlex.quote(str(folder))}`"
+            f"or give the folder to ecos's user with `{how_to_give(folder)}`"
         ) from None
-    if status.st_uid not in (os.geteuid(), 0):
+    if not own:
         raise Misconfigured(
-            f"{path} belongs to another user: run ecos as that user, for example with `sudo -u '#{status.st_uid}'`"
+            f"{path} belongs to another user: run ecos as that user, {how_to_be_owner(path)}"
         )
-    if status.st_mode & 0o077:
+    if exposed:
         raise Misconfigured(
-            f"{path} can be read by other users: if these are your settings, run `chmod 600 {shlex.quote(str(path))}`"
+            f"{path} can be read by other users: if these are your settings, run `{how_to_hide(path)}`"
         )
     return [row[0] for row in _ROW.finditer(text)]
 
@@ -114,9 +115,14 @@ def _settings(rows: list[str], path: Path) -> Iterator[tuple[int, tuple[str, str
         number += row.count("\n") + 1
 
 
+def _doubled(part: re.Match[str]) -> str:
+    """On Windows a backslash belongs to a path, and escapes nothing."""
+    return part[0] if part[0].startswith("'") else part[0].replace("\\", "\\\\")
+
+
 def _setting(line: str, where: str) -> tuple[str, str]:
     """The errors do not repeat the line, which may contain a secret."""
-    found = _LINE.fullmatch(line)
+    found = _LINE.fullmatch(_BACKSLASHES.sub(_doubled, line) if WINDOWS else line)
     if found is None:
         raise Misconfigured(f"{where} is no setting: write NAME=value, or # before a comment")
     if _SWALLOWED.search(found[2]):

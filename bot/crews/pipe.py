@@ -31,6 +31,7 @@ from bot.crews.wire import (
     read_news,
 )
 from bot.system.child_process import ChildProcess
+from bot.system.places import make_home
 
 GRACE = 60.0
 """Seconds for the supervisor to end a run that it was told to kill. After that it is killed with all its runs."""
@@ -42,6 +43,7 @@ SWITCHES = {
     "CREWAI_TRACING_ENABLED": "false",
     "OTEL_SDK_DISABLED": "true",
     "PYTHONNOUSERSITE": "1",
+    "PYTHONUTF8": "1",
     "TOKENIZERS_PARALLELISM": "false",
 }
 """Turns off telemetry and messages of CrewAI and its libraries, whatever else is set."""
@@ -111,7 +113,7 @@ class Pipe:
             await self.close()
 
     async def close(self) -> None:
-        """Kill the supervisor and all processes that it forked, and delete its folder."""
+        """Kill the supervisor and all processes that it started, and delete its folder."""
         self._die(Gone("the crews were closed"))
         await self._life
 
@@ -130,16 +132,20 @@ class Pipe:
         shutil.rmtree(self._folder, ignore_errors=True)
 
     async def _spawned(self) -> ChildProcess:
-        for name in ("lib", "home", "work"):
-            (self._folder / name).mkdir()
-        (self._folder / "lib/bot").symlink_to(Path(bot.__file__).parent.absolute())
-        home = str(self._folder / "home")
+        package = self._folder / "lib/bot"
+        for folder in (package, self._folder / "work"):
+            folder.mkdir(parents=True)
+        # Not a link to the package: Windows lets only administrators make those.
+        real = str(Path(bot.__file__).parent.absolute())
+        (package / "__init__.py").write_text(f"__path__ = [{real!a}]\n", "ascii")
+        home = self._folder / "home"
         options = () if self._settings.background else (FOREGROUND,)
         environment = {
             **dict(self._settings.environment),
             **SWITCHES,
             "PYTHONPATH": str(self._folder / "lib"),
-            **dict.fromkeys(("HOME", "TMPDIR", "CREWAI_STORAGE_DIR"), home),
+            "CREWAI_STORAGE_DIR": str(home),
+            **make_home(home),
         }
         command = self._settings.python, "-P", "-m", "bot.crews.supervisor", *options
         return await ChildProcess(

@@ -1,19 +1,24 @@
-"""``python -m bot.crews.supervisor``: imports CrewAI once, and forks one process for each run that the bot asks for.
+"""``python -m bot.crews.supervisor``: imports CrewAI, and starts one process for each run that the bot asks for.
 
-When its input ends, the bot is gone: it kills all runs and ends. It decides nothing: the bot says when a run must be
-killed, and what a run writes is passed on unread. It must get no secret except the model's key.
+On Linux these are forks; elsewhere each imports CrewAI again. When its input ends, the bot is gone: it kills all runs
+and ends. It decides nothing: the bot says when a run must be killed, and what a run writes is passed on unread. It must
+get no secret except the model's key.
 """
 
 import gc
+import multiprocessing
 import os
-import selectors
 import shutil
-import signal
 import sys
+from contextlib import suppress
 from dataclasses import dataclass
+from multiprocessing.process import BaseProcess
 from pathlib import Path
+from queue import SimpleQueue
+from threading import Thread
+from typing import Any, BinaryIO
 
-from bot.crews.settings import Model
+from bot.crews import child
 from bot.crews.wire import (
     FOREGROUND,
     LINE_LIMIT,
@@ -29,24 +34,7 @@ from bot.crews.wire import (
     read_model,
     read_order,
 )
-
-_CHUNK = 65_536
-LEAST = 19
-"""The lowest priority, for systems without idle scheduling."""
-
-
-@dataclass(slots=True)
-class Lines:
-    """Reads lines from a pipe."""
-
-    pipe: int
-    kept: bytes = b""
-
-    def read(self) -> list[bytes] | None:
-        """The lines that are complete; ``None`` at the end, or if a line is longer than :data:`LINE_LIMIT`."""
-        more = os.read(self.pipe, _CHUNK)
-        *whole, self.kept = (self.kept + more).split(b"\n")
-        return whole if more and len(self.kept) <= LINE_LIMIT else None
+from bot.system import own_process
 
 
 @dataclass(slots=True)
@@ -54,136 +42,116 @@ class Worker:
     """The process of one run."""
 
     run: Run
-    pid: int
+    process: BaseProcess
     home: Path
-    lines: Lines
+    channel: child.Channel
 
 
 class Supervisor:
-    def __init__(self, orders: int, news: int) -> None:
-        self._orders = Lines(orders)
-        self._news = news
+    """Windows cannot wait for several pipes, so a thread reads each. The main thread does all else."""
+
+    def __init__(self, orders: BinaryIO, news: BinaryIO) -> None:
+        self._orders, self._news = orders, news
         self._workers: dict[Run, Worker] = {}
-        self._waiting = selectors.DefaultSelector()
+        self._inbox = SimpleQueue[tuple[Worker | None, bytes]]()
+        """Lines of a run, or of the bot if the worker is ``None``. An empty one is the last."""
 
     def serve(self) -> None:
         """Run until the bot is gone."""
-        first = self._first()
-        if first is None:
+        model = self._orders.readline()
+        if not model:
             return
-        model, early = first
         gc.disable()  # imports leave little garbage
         try:
-            from bot.crews import child, crewai_runner  # noqa: PLC0415 errors here must be reported
+            from bot.crews import crewai_runner  # noqa: PLC0415 errors here must be reported
 
-            crewai_runner.preload(model)
+            crewai_runner.preload(read_model(model))
         except Exception as error:  # noqa: BLE001 the import of CrewAI may fail in any way
-            self._say(news_line(Broken(f"{type(error).__name__}: {error}")))
+            self._say(Broken(f"{type(error).__name__}: {error}"))
             return
         gc.collect()
         gc.freeze()  # a collection in a forked process would copy every page that it touches
         gc.enable()
-        self._live = child.live
-        self._say(news_line(Ready()))
-        self._waiting.register(self._orders.pipe, selectors.EVENT_READ)
-        for line in early:
-            self._obey(model, line)
-        while self._once(model):
-            pass
-        for worker in list(self._workers.values()):
-            os.kill(worker.pid, signal.SIGKILL)
-            self._bury(worker)
-
-    def _first(self) -> tuple[Model, list[bytes]] | None:
-        """The model's settings, which come first, and the orders that came with them."""
-        while (lines := self._orders.read()) is not None:
-            if lines:
-                return read_model(lines[0]), lines[1:]
-        return None
-
-    def _once(self, model: Model) -> bool:
-        for key, _ in self._waiting.select():
-            if key.fd == self._orders.pipe:
-                orders = self._orders.read()
-                if orders is None:
-                    return False
-                for line in orders:
+        self._say(Ready())
+        Thread(target=self._read_orders, daemon=True).start()
+        try:
+            while (message := self._inbox.get()) != (None, b""):
+                worker, line = message
+                if worker is None:
                     self._obey(model, line)
-            elif isinstance(key.data, Worker):
-                self._hear(key.data)
-        return True
+                elif line:
+                    self._say(Line(worker.run, line.decode("utf-8", "replace").rstrip("\n")))
+                else:
+                    self._say(Ended(worker.run, self._bury(worker)))
+                    worker.channel.close()
+        finally:
+            for worker in list(self._workers.values()):
+                self._bury(worker)
 
-    def _obey(self, model: Model, line: bytes) -> None:
+    def _read_orders(self) -> None:
+        with suppress(OSError):
+            while (line := self._orders.readline()).endswith(b"\n"):
+                self._inbox.put((None, line))
+        self._inbox.put((None, b""))
+
+    def _read_run(self, worker: Worker) -> None:
+        with suppress(EOFError, OSError, ValueError):  # also a line that is too long
+            while line := worker.channel.recv_bytes(LINE_LIMIT):
+                self._inbox.put((worker, line))
+        self._inbox.put((worker, b""))
+
+    def _obey(self, model: bytes, line: bytes) -> None:
         match read_order(line):
             case Kill(run):
                 if run in self._workers:
-                    os.kill(self._workers[run].pid, signal.SIGKILL)
+                    self._workers[run].process.kill()
             case Booked(run):
                 if run in self._workers:
-                    os.kill(self._workers[run].pid, signal.SIGUSR1)
-            case Start() as order:
-                self._start(model, order)
+                    with suppress(OSError):  # it has just ended
+                        self._workers[run].channel.send_bytes(b"\n")
+            case Start(run):
+                self._start(run, model, line)
 
-    def _start(self, model: Model, order: Start) -> None:
-        reading, writing = os.pipe()
-        home = Path.cwd() / f"run-{order.run}"
-        parent, pid = os.getpid(), os.fork()
-        if pid == 0:
-            self._live(order.job, model, home, writing, parent)
-        os.close(writing)
-        worker = Worker(order.run, pid, home, Lines(reading))
-        self._workers[order.run] = worker
-        self._waiting.register(reading, selectors.EVENT_READ, worker)
-
-    def _hear(self, worker: Worker) -> None:
-        lines = worker.lines.read()
-        for line in lines or ():
-            self._say(news_line(Line(worker.run, line.decode("utf-8", "replace"))))
-        if lines is None:
-            self._waiting.unregister(worker.lines.pipe)
-            os.kill(worker.pid, signal.SIGKILL)  # it has closed its pipe and can report no more
-            self._say(news_line(Ended(worker.run, self._bury(worker))))
+    def _start(self, run: Run, model: bytes, order: bytes) -> None:
+        context: Any = multiprocessing.get_context(own_process.START_METHOD)
+        home, (ours, theirs) = Path.cwd() / f"run-{run}", context.Pipe()
+        with theirs:
+            process = context.Process(
+                target=child.live, args=(order, model, home, theirs, os.getpid())
+            )
+            process.start()
+        worker = self._workers[run] = Worker(run, process, home, ours)
+        Thread(target=self._read_run, args=(worker,), daemon=True).start()
 
     def _bury(self, worker: Worker) -> str:
-        os.close(worker.lines.pipe)
-        _, status = os.waitpid(worker.pid, 0)
+        worker.process.kill()
+        worker.process.join()
+        code = worker.process.exitcode or 0
+        worker.process.close()
         del self._workers[worker.run]
         shutil.rmtree(worker.home, ignore_errors=True)
-        code = os.waitstatus_to_exitcode(status)
         return f"killed by signal {-code}" if code < 0 else f"exit status {code}"
 
-    def _say(self, line: bytes) -> None:
-        while line:
-            line = line[os.write(self._news, line) :]
-
-
-def stand_back() -> None:
-    """Run only on idle cores, since drafts can wait and webhooks cannot.
-
-    A low priority (nice value) would not be enough: a process that wakes up would still wait for the end of the current
-    time slice. The supervisor must also stay in the bot's session: Linux divides the cores between sessions first.
-    """
-    try:
-        os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
-    except (AttributeError, OSError):  # not Linux, or a sandbox that forbids it
-        os.nice(LEAST)
+    def _say(self, news: Ready | Broken | Line | Ended) -> None:
+        self._news.write(news_line(news))
+        self._news.flush()
 
 
 def main() -> int:
-    """Standard input and output belong to the bot, so CrewAI gets /dev/null in their place."""
-    orders, news = os.dup(0), os.dup(1)
+    """Standard input and output belong to the bot, so CrewAI gets the null device in their place."""
+    orders, news = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
     nowhere = os.open(os.devnull, os.O_RDWR)
     for standard in (0, 1, 2):
         os.dup2(nowhere, standard)
     os.close(nowhere)
     if FOREGROUND not in sys.argv:
-        stand_back()
+        own_process.stand_back()  # drafts can wait, and webhooks cannot
     try:
         Supervisor(orders, news).serve()
-    except BrokenPipeError:
-        return 1  # the bot is gone
+    except OSError:
+        return 1  # the bot is gone, or no process can be started
     return 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    os._exit(main())  # a thread may still be reading

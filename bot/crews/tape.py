@@ -11,6 +11,9 @@ from dataclasses import asdict, dataclass
 from hashlib import sha256
 from pathlib import Path
 
+from bot.system.files import replace_file
+from bot.system.private_files import make_private_folder, write_private
+
 
 @dataclass(frozen=True, slots=True)
 class Answered:
@@ -39,11 +42,10 @@ class Tape:
 
     def record(self, name: str, answered: Answered) -> None:
         """Write the file atomically. Raises OSError."""
-        self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        make_private_folder(self._folder)
         part = self._folder / f"{name}.{os.getpid()}.part"
-        with os.fdopen(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
-            json.dump(asdict(answered), file)
-        part.replace(self._folder / f"{name}.json")
+        write_private(part, json.dumps(asdict(answered)))
+        replace_file(part, self._folder / f"{name}.json")
 
     def replay(self, name: str) -> Answered:
         """Raises :class:`Missing`."""

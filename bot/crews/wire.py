@@ -43,7 +43,7 @@ class Kill:
 
 @dataclass(frozen=True, slots=True)
 class Booked:
-    """What ``run`` asked to book is stored, so it may go on. The supervisor tells it so with SIGUSR1."""
+    """What ``run`` asked to book is stored, so it may go on."""
 
     run: Run
 

@@ -3,8 +3,6 @@
 One process writes at a time, ensured by a lock file beside the ledger; any number may read (WAL).
 """
 
-import fcntl
-import os
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -12,6 +10,8 @@ from pathlib import Path
 import apsw
 
 from bot.errors import Misconfigured, NewerLedger
+from bot.system.files import sync
+from bot.system.locks import FileLock
 from bot.system.private_files import make_private
 
 APPLICATION_ID = 0x65636F73
@@ -53,24 +53,19 @@ class WriterLock:
     """The right to write one ledger. The operating system releases it when the process ends."""
 
     def __init__(self, ledger: Path) -> None:
-        path = ledger.with_name(ledger.name + ".lock")
         try:
-            make_private(path)
-            self._file = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+            self._lock = FileLock(ledger.with_name(ledger.name + ".lock"))
+        except BlockingIOError as error:
+            raise Misconfigured(
+                f"{ledger}: another ecos is writing this ledger; stop it first"
+            ) from error
         except OSError as error:
             raise Misconfigured(
                 f"{ledger}: cannot be written here ({error.strerror}): name another folder in ECOS_DATA_DIR"
             ) from error
-        try:
-            fcntl.flock(self._file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError as error:
-            os.close(self._file)
-            raise Misconfigured(
-                f"{ledger}: another ecos is writing this ledger; stop it first"
-            ) from error
 
     def release(self) -> None:
-        os.close(self._file)
+        self._lock.close()
 
 
 def open_writer(path: Path, vfs: str | None, synchronous: str) -> apsw.Connection:
@@ -92,7 +87,10 @@ def open_writer(path: Path, vfs: str | None, synchronous: str) -> apsw.Connectio
         if not db.table_exists("main", "meta"):
             _create(db)
         _lift(db)
-        _sync_folder(path.parent)
+        _make_files_private(
+            path
+        )  # on Windows, those that SQLite has made are as open as the folder
+        sync(path.parent)  # else a new file may not survive a power loss
     return db
 
 
@@ -224,12 +222,3 @@ def _create(db: apsw.Connection) -> None:
         db.pragma("application_id", APPLICATION_ID)
         db.execute(_TABLES)
         db.execute("INSERT INTO meta VALUES ('schema', ?)", (VERSION,))
-
-
-def _sync_folder(folder: Path) -> None:
-    """A new file survives power loss only if its folder is synced too."""
-    descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)

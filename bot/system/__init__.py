@@ -1,1 +1,4 @@
-"""The operating system and the Python runtime: clocks, private files, child processes, the event loop and its tasks."""
+"""The operating system and the Python runtime: clocks, files, locks, signals, child processes and the event loop.
+
+Whatever differs between Linux, macOS and Windows is here.
+"""

@@ -1,8 +1,9 @@
-"""Starts a program, and ends it with the processes that it started. The POSIX calls for that are all here."""
+"""Starts a program, and ends it with the processes that it started."""
 
 import asyncio
 import os
 import signal
+import sys
 from asyncio.subprocess import PIPE
 from collections.abc import Awaitable, Mapping, Sequence
 from contextlib import closing, suppress
@@ -12,13 +13,35 @@ from typing import IO, Any, Self
 
 from bot.system.tasks import wait_for
 
+if sys.platform == "win32":
+    from bot.system.windows import JOB_FLAGS
+    from bot.system.windows import Job as _Group
+
+    _OWN_GROUP: dict[str, Any] = {"creationflags": JOB_FLAGS}
+
+else:
+    # uvloop lacks process_group; a new session would get its own share of the cores.
+    _OWN_GROUP: dict[str, Any] = {"preexec_fn": os.setpgrp}
+
+    @dataclass(frozen=True)
+    class _Group:
+        pid: int
+
+        def ask_to_end(self) -> None:
+            self.kill(signal.SIGTERM)
+
+        def kill(self, sign: int = signal.SIGKILL) -> None:
+            with suppress(ProcessLookupError, PermissionError):  # macOS refuses to signal zombies
+                os.killpg(self.pid, sign)
+
 
 @dataclass(eq=False)
 class ChildProcess(asyncio.SubprocessProtocol):
     """A program in its own process group, which Ctrl-C does not reach. When it exits, the rest of the group is killed.
 
     ``output`` and ``errors``: ``PIPE`` to read them from ``stdout`` and ``stderr``, ``DEVNULL``, a file, or ``None``
-    for those of this process. ``descriptors``: open files that it inherits.
+    for those of this process. ``descriptors``: open files that it inherits; not on Windows. There the group is a job
+    object, which also ends with this process.
     """
 
     command: Sequence[object]
@@ -29,6 +52,8 @@ class ChildProcess(asyncio.SubprocessProtocol):
     descriptors: Sequence[int] = ()
     line_limit: int = 2**16
     returncode: int | None = None
+    _group: _Group | None = None
+    _failure: OSError | None = None
 
     async def start(self) -> Self:
         """Raises OSError. If the call is cancelled, no process is left."""
@@ -42,7 +67,7 @@ class ChildProcess(asyncio.SubprocessProtocol):
             env=self.environment,
             cwd=self.folder,
             pass_fds=self.descriptors,
-            preexec_fn=os.setpgrp,  # uvloop lacks process_group; a new session would get its own share of the cores
+            **_OWN_GROUP,
         )
         starting = asyncio.ensure_future(spawn)
         try:
@@ -53,6 +78,9 @@ class ChildProcess(asyncio.SubprocessProtocol):
                 with suppress(asyncio.CancelledError):
                     await asyncio.shield(undoing)
             raise
+        if self._failure is not None:
+            await self.stop()
+            raise self._failure
         return self
 
     async def _undo(self, starting: Awaitable[object]) -> None:
@@ -65,10 +93,9 @@ class ChildProcess(asyncio.SubprocessProtocol):
         if not self.stdin.is_closing():
             self.stdin.write(data)
 
-    def kill(self, sign: int = signal.SIGKILL) -> None:
-        if self.returncode is None:  # later, its id may be that of another process
-            with suppress(ProcessLookupError, PermissionError):  # macOS refuses to signal zombies
-                os.killpg(self.pid, sign)
+    def kill(self) -> None:
+        if self._group and self.returncode is None:  # later, its id may be that of another process
+            self._group.kill()
 
     async def wait(self) -> int | None:
         """Its exit code, or minus the signal that ended it."""
@@ -78,9 +105,10 @@ class ChildProcess(asyncio.SubprocessProtocol):
     async def stop(self, grace: float = 0) -> None:
         """Ask it to end, kill it after ``grace`` seconds or if the call is cancelled, and close its pipes."""
         try:
-            self.kill(signal.SIGTERM if grace else signal.SIGKILL)
-            with suppress(TimeoutError):
-                await wait_for(self.wait(), grace or None)
+            if grace and self._group and self.returncode is None:
+                self._group.ask_to_end()
+                with suppress(TimeoutError):
+                    await wait_for(self.wait(), grace)
         finally:
             self.kill()
             with closing(self._transport):
@@ -91,6 +119,11 @@ class ChildProcess(asyncio.SubprocessProtocol):
         self.stdin: asyncio.WriteTransport = transport.get_pipe_transport(0)
         for descriptor, reader in self._readers.items():
             reader.set_transport(transport.get_pipe_transport(descriptor))
+        try:
+            self._group = _Group(self.pid)
+        except OSError as error:
+            self._failure = error
+            transport.kill()
 
     def pipe_data_received(self, fd: int, data: bytes) -> None:
         self._readers[fd].feed_data(data)

@@ -2,25 +2,28 @@
 
 After a reset by the peer, a transport of asyncio has a closed socket, and one of uvloop has ``None``. anyio 4.16, which
 httpx connects with, raises AttributeError for that. Use plain uvloop when ``tests/system/test_event_loop.py`` passes
-with it.
+with it. Windows has no uvloop, and gets the loop of asyncio.
 """
 
 import asyncio
 import socket
+import sys
 from typing import Any
 
-import uvloop
+if sys.platform == "win32":
+    from bot.system.windows import Loop
+else:
+    import uvloop
+
+    class Loop(uvloop.Loop):
+        async def create_connection(self, *arguments: Any, **options: Any) -> Any:
+            transport, protocol = await super().create_connection(*arguments, **options)
+            for_anyio = type(protocol).__module__.startswith("anyio.")
+            return _WithSocket(transport) if for_anyio else transport, protocol
 
 
 def new_event_loop() -> asyncio.AbstractEventLoop:
-    return _Loop()
-
-
-class _Loop(uvloop.Loop):
-    async def create_connection(self, *arguments: Any, **options: Any) -> Any:
-        transport, protocol = await super().create_connection(*arguments, **options)
-        for_anyio = type(protocol).__module__.startswith("anyio.")
-        return _WithSocket(transport) if for_anyio else transport, protocol
+    return Loop()
 
 
 class _WithSocket:

@@ -38,7 +38,7 @@ def demo(user: User, folder: Path) -> Iterator[Demo]:
 
 
 def files(user: User) -> list[Path]:
-    return [*Path(user["HOME"]).rglob("demos/*")]
+    return [*Path(user["HOME"]).rglob("demos/*.json")]
 
 
 def used(user: User, command: str = "status") -> str | None:
@@ -144,7 +144,7 @@ def test_a_killed_demo_is_ignored_and_its_file_is_removed(user: User, tmp_path: 
     assert (used(user), len(files(user))) == (None, 1)
     with announced(user, Demo(str(tmp_path), URL, "")):
         pass
-    assert files(user) == []
+    assert [*Path(user["HOME"]).rglob("demos/*")] == []
 
 
 def test_what_others_may_have_written_is_ignored(
@@ -157,7 +157,10 @@ def test_what_others_may_have_written_is_ignored(
         assert used(user) is None
         path.chmod(mode)
     assert used(user) == demo.folder
-    monkeypatch.setattr(os, "geteuid", lambda: file.stat().st_uid + 1)
+    owner = file.stat().st_uid
+    monkeypatch.setattr(os, "geteuid", lambda: owner + 1)
+    if owner == 0:  # what root owns is trusted
+        os.chown(file, 2, -1)
     assert used(user) is None
 
 

@@ -133,7 +133,7 @@ def test_what_a_crews_process_imports_of_ours_needs_the_standard_library_only() 
         check=True,
     ).stdout
 
-    assert set(told.split()) <= {"bot", "__main__"}
+    assert set(told.split()) <= {"bot", "__main__", "__mp_main__"}
 
 
 def test_the_crewai_that_was_resolved_is_the_one_that_was_meant(python: Path) -> None:

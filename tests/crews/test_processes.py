@@ -17,8 +17,8 @@ from bot.crews.pipe import Pipe
 from bot.crews.port import Finished, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
-from bot.crews.supervisor import LEAST, stand_back
 from bot.record.draft import CrewFault, Engine
+from bot.system.own_process import LEAST, stand_back
 from bot.vocabulary import Duration
 from tests.crews.conftest import Home, Homes
 from tests.crews.provider import Messages, Provider, Reply, part_of, well
@@ -243,6 +243,24 @@ def test_a_supervisor_ends_when_its_bot_is_gone(asking: Home, provider: Provider
     process.stdin.close()
 
     assert asking.runner.run(process.wait()) == 0
+
+
+@pytest.mark.long
+def test_crews_run_without_fork(
+    homes: Homes, asking: Home, provider: Provider, tmp_path: Path
+) -> None:
+    """As on Windows and macOS."""
+    (tmp_path / "sitecustomize.py").write_text(
+        "import os, bot.system.own_process as own\nown.START_METHOD = 'spawn'\nos.fork = None\n"
+    )
+    wrapped, python = tmp_path / "python", asking.crew_settings.python
+    wrapped.write_text(f'#!/bin/sh\nPYTHONPATH="$PYTHONPATH:{tmp_path}" exec "{python}" "$@"\n')
+    wrapped.chmod(0o755)
+
+    finished = homes.build(replace(asking.crew_settings, python=wrapped)).run(job())
+
+    assert (finished.engine, finished.trouble) == (Engine.CREW, None)
+    assert provider.asked
 
 
 # The same without CrewAI: an interpreter that is none.

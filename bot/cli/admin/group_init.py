@@ -33,6 +33,7 @@ from bot.log.schema import damage
 from bot.messaging.tokens import tokens_to_import
 from bot.orchestrator.runtime.recovery import refuse_newer
 from bot.record.group import Seat
+from bot.system.private_files import make_private_folder
 
 SEAT = "NAME=HOST:PORT"
 NO_ETCD = "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"
@@ -150,7 +151,7 @@ def _founding(data: Path, files: GroupFolder, backup: Path | None) -> Iterator[L
     path = ledger_in(data)
     undo = ExitStack()
     try:
-        files.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        make_private_folder(files.path)
         if any(files.path.iterdir()):
             raise Misconfigured(f"{files.path} is not empty: name a new --folder")
         if backup is not None:

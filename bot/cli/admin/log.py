@@ -27,6 +27,7 @@ from bot.orchestrator.runtime.recovery import recover
 from bot.state.fold.evolve import FOLD_VERSION, evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash
+from bot.system.files import replace_file, sync
 from bot.system.private_files import make_private
 
 _SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
@@ -146,9 +147,8 @@ def _write_whole(write: Callable[[Path], None], target: Path) -> None:
         part.unlink(missing_ok=True)
         make_private(part)
         write(part)
-        with part.open("rb") as written:
-            os.fsync(written.fileno())
-        part.rename(target)
+        sync(part)
+        replace_file(part, target)
     except (OSError, apsw.Error) as error:
         part.unlink(missing_ok=True)
         reason = getattr(error, "strerror", None) or error

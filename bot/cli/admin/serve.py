@@ -1,7 +1,6 @@
 """``ecos serve``: runs the bot until it is stopped."""
 
 import asyncio
-import signal
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
@@ -23,6 +22,7 @@ from bot.github.app_auth import load_key
 from bot.running import Running, running
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import calm_collector
+from bot.system.signals import stop_event
 
 log = structlog.get_logger()
 
@@ -70,9 +70,7 @@ def serve(
 
 
 async def _serve(settings: Settings, shared: Shared | None) -> None:
-    stop = asyncio.Event()
-    for sign in (signal.SIGTERM, signal.SIGINT):
-        asyncio.get_running_loop().add_signal_handler(sign, stop.set)
+    stop = stop_event()
     started, adapters = False, Adapters(dashboard=shared.dashboard if shared else None)
     try:
         async with running(settings, adapters=adapters, shared=shared) as replica:

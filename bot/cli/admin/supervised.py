@@ -35,4 +35,4 @@ def _wait_for_parent() -> None:
     os.read(0, 1)
     os.kill(os.getpid(), signal.SIGTERM)
     time.sleep(STOP_S)
-    os.kill(os.getpid(), signal.SIGKILL)
+    os._exit(1)

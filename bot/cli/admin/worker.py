@@ -2,7 +2,6 @@
 
 import asyncio
 import re
-import signal
 import socket
 from collections.abc import Callable, Mapping
 from contextlib import AsyncExitStack, aclosing, suppress
@@ -28,6 +27,7 @@ from bot.messaging.jobs import crews, pages
 from bot.messaging.jobs.worker import SLOTS, Assignment, Report, Reported, Worker, pause
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import QUEUES, REPORT_JOB, TAKE_JOB
+from bot.system.signals import on_stop_signal
 
 
 @click.command("worker")
@@ -55,8 +55,7 @@ def worker_command(environment: Mapping[str, str], slots: int) -> None:
 async def _work(environment: Mapping[str, str], slots: int) -> None:
     main = asyncio.current_task()
     assert main is not None
-    for sign in (signal.SIGTERM, signal.SIGINT):
-        asyncio.get_running_loop().add_signal_handler(sign, main.cancel)
+    on_stop_signal(main.cancel)
     async with AsyncExitStack() as stack:
         client = await stack.enter_async_context(aclosing(remote.client(environment)))
         tell = lru_cache(1)(show)  # a line that repeats the last one is left out

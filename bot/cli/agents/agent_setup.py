@@ -19,6 +19,7 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.system.files import replace_file
 
 START, END = "<!-- ecos:start -->", "<!-- ecos:end -->"
 SECTION = f"""{START}
@@ -128,7 +129,7 @@ def _configuration(client: str, url: str) -> Edit:
 def _apply(edit: Edit) -> bool:
     """Whether the file changed. It is replaced at once, so that a full disk does not destroy it."""
     path = edit.path.resolve()
-    if not path.is_relative_to(Path.cwd()):  # a cloned repository may link to any file
+    if not path.is_relative_to(Path.cwd().resolve()):  # a cloned repository may link to any file
         raise ValueError("it is a link that leads out of this folder")
     old = path.read_bytes().decode(errors="surrogateescape") if path.exists() else ""
     if "\0" in old:
@@ -143,7 +144,7 @@ def _apply(edit: Edit) -> bool:
             if path.exists():
                 shutil.copymode(path, fresh)
             file.write(new.encode(errors="surrogateescape"))
-        fresh.replace(path)
+        replace_file(fresh, path)
     finally:
         fresh.unlink(missing_ok=True)
     return True

@@ -49,7 +49,8 @@ def _interpreter(python: Path) -> Finding:
         asked = subprocess.run(  # noqa: S603 the interpreter that the settings name
             [python, "-I", "-c", _ASK],
             capture_output=True,
-            text=True,
+            encoding="utf-8",
+            errors="replace",
             timeout=TIMEOUT,
             check=False,
         )

@@ -34,6 +34,7 @@ from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
 from bot.state.backlog import WaitKind
 from bot.state.model import State
 from bot.system.clock import wall_clock
+from bot.system.shell import renamed
 from bot.vocabulary import Duration
 
 _NEED_A_START = ("ledger", "replica", "service", "waits")
@@ -71,7 +72,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
     passed = all(finding.verdict is not Status.WRONG for finding in found)
     hide = terminal.redaction
     rows = [{"level": row.verdict, "check": row.about, "message": hide(row.words)} for row in found]
-    text = hide("\n".join(_lines(found, everything=everything)))
+    text = renamed(hide("\n".join(_lines(found, everything=everything))))
     show_result({"passed": passed, "findings": rows}, [text])
     return 0 if passed else 1
 

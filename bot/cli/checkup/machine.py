@@ -5,7 +5,6 @@ import os
 import shutil
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
-from shlex import join, quote
 
 from bot.cli.checkup.finding import Finding, ok, warn, wrong
 from bot.cli.client.loopback import ready
@@ -20,6 +19,7 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.say.log_text import when
 from bot.state.model import State
 from bot.state.views import parked
+from bot.system.private_files import how_to_hide, how_to_hide_key, is_exposed
 
 MB = 1_000_000
 FULL, LOW = 10 * MB, 500 * MB
@@ -125,8 +125,10 @@ def files(environment: Mapping[str, str]) -> Iterator[Finding]:
     keys = [Path(path) for path in named if os.path.isfile(path)]  # noqa: PTH113 false for a key given as its path
     try:
         ledger = private_files(data_dir(environment))
-        user = ledger[0].stat().st_uid if ledger else os.geteuid()
-        found = [*_ledger(ledger), *(one for key in keys for one in _key(key, user))]
+        exposed = [*filter(is_exposed, ledger)]
+        found = [_readable(", ".join(map(str, exposed)), how_to_hide(*exposed))] if exposed else []
+        commands = {key: how_to_hide_key(key, next(iter(ledger), None)) for key in keys}
+        found += [_readable(str(key), command) for key, command in commands.items() if command]
     except OSError as error:
         yield warn("files", f"not all could be checked ({error.strerror}): run this as ecos's user")
         return
@@ -134,21 +136,6 @@ def files(environment: Mapping[str, str]) -> Iterator[Finding]:
     if not found and (ledger or keys):
         seen = ["the ledger"] * bool(ledger) + [*map(str, keys)]
         yield ok("files", f"no other user may read {' or '.join(seen)}")
-
-
-def _ledger(files: list[Path]) -> Iterator[Finding]:
-    readable = [str(path) for path in files if path.stat().st_mode & 0o077]
-    if readable:
-        yield _readable(", ".join(readable), f"chmod 600 {join(readable)}")
-
-
-def _key(path: Path, user: int) -> Iterator[Finding]:
-    """``user``: the owner of the ledger. A key that belongs to somebody else may be readable for a group."""
-    found, name = path.stat(), quote(str(path))
-    if found.st_uid == user and found.st_mode & 0o077:
-        yield _readable(str(path), f"chmod 600 {name}")
-    elif found.st_mode & 0o007:
-        yield _readable(str(path), f"sudo chown {user} {name} && sudo chmod 600 {name}")
 
 
 def _readable(named: str, mend: str) -> Finding:

@@ -4,20 +4,22 @@ A demo holds a lock on a file in the user's state folder, so the file of a kille
 current folder can name a demo. Nearly every command imports this, so it imports little.
 """
 
-import fcntl
 import json
 import os
 import sys
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
-from functools import partial
+from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
 from bot.config.folder import key_in, ledger_in, local_group_in, settings_in, token_in
 from bot.config.variables import DATA_DIR
 from bot.errors import Outage
+from bot.system.files import remove_file
+from bot.system.locks import FileLock
+from bot.system.places import state_folder
+from bot.system.private_files import is_own, make_private_folder, others_may_write, write_private
 
 NEVER = frozenset(
     (
@@ -59,8 +61,7 @@ def announced(environment: Mapping[str, str], demo: Demo) -> Iterator[Callable[[
     with ExitStack() as stack:
         ready: Callable[[], object] = lambda: None  # noqa: E731
         try:
-            descriptor = _announce(stack, _folder(environment, make=True), demo)
-            ready = partial(os.write, descriptor, _READY)
+            ready = _announce(stack, _folder(environment, make=True), demo)
         except OSError as error:
             _tell(
                 f"Other terminals cannot find this demo ({error}). Set ECOS_DATA_DIR={demo.folder} there."
@@ -127,37 +128,45 @@ def _changed(path: Path) -> float:
 
 def _folder(environment: Mapping[str, str], *, make: bool = False) -> Path:
     """Not ``XDG_RUNTIME_DIR``, which often differs between two terminals of one user. Raises OSError."""
-    state = Path(environment.get("XDG_STATE_HOME", ""))
-    if not state.is_absolute():
-        state = Path(environment.get("HOME", ""), ".local", "state")
-    if not state.is_absolute():
-        raise OSError("HOME is not set")
-    folder = state / "ecos" / "demos"
+    folder = state_folder(environment) / "ecos" / "demos"
     if make:
-        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    if not _is_ours(folder.stat()):
+        make_private_folder(folder)
+    if not _is_ours(folder):
         raise OSError(f"other users may write in {folder}")
     return folder
 
 
-def _is_ours(status: os.stat_result) -> bool:
-    return status.st_uid == os.geteuid() and not status.st_mode & 0o022
+def _is_ours(path: Path) -> bool:
+    return is_own(path) and not others_may_write(path)
 
 
-def _announce(stack: ExitStack, folder: Path, demo: Demo) -> int:
-    """The open file. It gets its name only once it is locked and written."""
+def _announce(stack: ExitStack, folder: Path, demo: Demo) -> Callable[[], object]:
+    """Returns what marks it as ready. The file is written only once its lock is held."""
     for old in folder.glob("*.json"):
-        with suppress(OSError), _opened(old, os.O_RDONLY) as descriptor:
-            if not _is_locked(descriptor):
-                old.unlink()
-    path = folder / f"{time.time_ns()}-{os.getpid()}.json"
-    new = path.with_suffix(".new")
-    descriptor = stack.enter_context(_opened(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL))
-    stack.callback(new.unlink, missing_ok=True)
-    fcntl.flock(descriptor, fcntl.LOCK_EX)
-    os.write(descriptor, json.dumps(demo._asdict()).encode())
-    stack.callback(new.rename(path).unlink, missing_ok=True)
-    return descriptor
+        with suppress(OSError):
+            if not _is_locked(old):
+                _remove(old)
+    path, text = folder / f"{time.time_ns()}-{os.getpid()}.json", json.dumps(demo._asdict())
+    stack.callback(_remove, path)
+    stack.enter_context(closing(FileLock(_lock_of(path))))
+    write_private(path, text)
+
+    def ready() -> None:
+        with path.open("ab") as file:
+            file.write(_READY)
+
+    return ready
+
+
+def _lock_of(path: Path) -> Path:
+    """A file of its own: on Windows, nobody else can read what is locked."""
+    return path.with_suffix(".lock")
+
+
+def _remove(path: Path) -> None:
+    with suppress(OSError):  # the next demo tries again
+        remove_file(_lock_of(path))
+        remove_file(path)
 
 
 def _running(environment: Mapping[str, str]) -> list[_Found]:
@@ -170,29 +179,23 @@ def _running(environment: Mapping[str, str]) -> list[_Found]:
 
 def _read(path: Path) -> _Found | None:
     """With a home folder on a network, the demo may run on another machine: then its folder is not here."""
-    with suppress(OSError, ValueError, TypeError), _opened(path, os.O_RDONLY) as descriptor:
-        if _is_ours(os.fstat(descriptor)) and _is_locked(descriptor):
-            demo = Demo(**json.loads(text := os.read(descriptor, 65_536)))
-            if Path(demo.folder).stat().st_uid == os.geteuid():
+    with suppress(OSError, ValueError, TypeError):
+        if path.is_file() and _is_ours(path) and _is_locked(path):
+            demo = Demo(**json.loads(text := path.read_bytes()))
+            if is_own(Path(demo.folder)):
                 return _Found(demo, path, text.endswith(_READY))
     return None
 
 
-def _is_locked(descriptor: int) -> bool:
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return True
+def _is_locked(path: Path) -> bool:
+    """One command tries the lock at a time; else it might take another one for the demo."""
+    with closing(FileLock(path.parent.with_suffix(".lock"), wait=True)):
+        try:
+            if _lock_of(path).exists():
+                FileLock(_lock_of(path)).close()
+        except BlockingIOError:
+            return True
     return False
-
-
-@contextmanager
-def _opened(path: Path, flags: int) -> Iterator[int]:
-    descriptor = os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
-    try:
-        yield descriptor
-    finally:
-        os.close(descriptor)
 
 
 def _tell(line: str) -> None:

@@ -5,8 +5,6 @@ This module only connects the parts and prints; the audit decides what is correc
 
 import asyncio
 import logging
-import shlex
-import signal
 import time
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import AbstractContextManager, contextmanager
@@ -36,6 +34,8 @@ from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
+from bot.system.shell import WINDOWS, command_line
+from bot.system.signals import stop_event
 
 Result = TypeVar("Result")
 
@@ -96,6 +96,8 @@ def demo_command(**chosen: Any) -> int:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
         )
+    if WINDOWS and (programme.pbft or programme.replicas > 1):
+        raise Misconfigured("--replicas and --pbft need Linux or macOS: leave them out, or use WSL")
     if programme.pbft and programme.replicas > 1:
         raise click.UsageError("--pbft always runs four replicas: leave out --replicas.")
     if (programme.replicas > 1 or programme.pbft) and (
@@ -114,7 +116,7 @@ def demo_command(**chosen: Any) -> int:
 
 async def _show(programme: DemoOptions) -> int:
     """Print the addresses, load the showcase, and serve it until Ctrl-C."""
-    stop, story = _on_ctrl_c(), read_story(programme.story)
+    stop, story = stop_event(), read_story(programme.story)
     with _folder(programme.keep) as folder:
         async with demo_run(story, folder, programme.port, Variant(dashboard=True)) as audience:
 
@@ -132,7 +134,7 @@ async def _show(programme: DemoOptions) -> int:
 
 async def _give(programme: DemoOptions) -> int:
     """Play and audit a story, and return the exit code. Raises UserMistake if the story is wrong."""
-    stop, story, began = _on_ctrl_c(), read_story(programme.story), time.monotonic()
+    stop, story, began = stop_event(), read_story(programme.story), time.monotonic()
     with _folder(programme.keep) as folder:
         peace = await _unless(stop, _calm(programme, story, folder / "calm"))
         if peace is None:
@@ -237,13 +239,6 @@ def _describe(scene: Scene) -> str:
     return f"{first.by}: {first.verb} {first.subject}" + (f" and {more} more" if more else "")
 
 
-def _on_ctrl_c() -> asyncio.Event:
-    stop = asyncio.Event()
-    for sign in (signal.SIGINT, signal.SIGTERM):
-        asyncio.get_running_loop().add_signal_handler(sign, stop.set)
-    return stop
-
-
 async def _unless(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:
     """The result of ``work``; ``None`` if ``stop`` was set first."""
     working, stopping = asyncio.create_task(work), asyncio.create_task(stop.wait())
@@ -260,7 +255,7 @@ async def _unless(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Res
 def _folder(keep: str | None) -> Iterator[Path]:
     """The folder for ledger and journal. Raises Misconfigured if it has some already: they are never overwritten."""
     if keep is None:
-        with TemporaryDirectory(prefix="ecos-demo-") as name:
+        with TemporaryDirectory(prefix="ecos-demo-", ignore_cleanup_errors=WINDOWS) as name:
             yield Path(name)
         return
     folder = Path(keep)
@@ -275,7 +270,7 @@ def _folder(keep: str | None) -> Iterator[Path]:
             f"--keep: cannot make the folder {folder} ({why}), name another"
         ) from None
     yield folder
-    _tell(f"Kept. Read it with: ECOS_DATA_DIR={shlex.quote(keep)} ecos status")
+    _tell("Kept. Read it with: " + command_line("status", ECOS_DATA_DIR=keep))
 
 
 def _tell(line: str) -> None:

@@ -4,7 +4,6 @@ import asyncio
 import json
 import os
 import shlex
-import signal
 from collections.abc import Iterator
 from contextlib import AsyncExitStack
 from dataclasses import dataclass, replace
@@ -32,6 +31,8 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
+from bot.system.shell import WINDOWS, command_line
+from bot.system.signals import stop_event
 from bot.vocabulary import Permission
 
 PORT = 8030
@@ -82,16 +83,14 @@ def sandbox_command(
 
 
 async def _serve(story: Story, options: Options) -> None:
-    stop = asyncio.Event()
-    for sign in (signal.SIGINT, signal.SIGTERM):
-        asyncio.get_running_loop().add_signal_handler(sign, stop.set)
+    stop = stop_event()
     store = _store(story, options)
     server = shell.running(World(store), options.webhook, None, wall_clock, options.port)
     async with AsyncExitStack() as stack:
         try:
             box = await stack.enter_async_context(server)
         except OSError as error:
-            reason = os.strerror(error.errno or 0)
+            reason = error.strerror if WINDOWS else os.strerror(error.errno or 0)
             raise Misconfigured(
                 f"--port: cannot listen on port {options.port} ({reason}): name another port"
             ) from None
@@ -141,7 +140,8 @@ def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
     yield f"API       {box.api_url}"
     yield f"Pages     {box.url}"
     where = f"at http://127.0.0.1:{options.dashboard}" if options.dashboard else "on a free port"
-    yield f"Dashboard {where}, with ECOS_DATA_DIR={shlex.quote(str(options.data))} ecos serve"
+    serve = command_line("serve", ECOS_DATA_DIR=str(options.data))
+    yield f"Dashboard {where}, with {serve}"
     yield "Papers    stand-ins for arXiv and Crossref, with a few papers"
     yield f"App       {files.APP_ID}, private key: {key_in(options.data)}"
     for one in sorted(store.installations.values(), key=lambda one: one.id):

@@ -18,7 +18,7 @@ from bot.errors import Misconfigured
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.seed import new_key
 from bot.lab.sandbox.web.oauth import admins
-from bot.system.private_files import make_private, write_private
+from bot.system.private_files import make_private, make_private_folder, write_private
 
 APP_ID = 29
 
@@ -26,7 +26,7 @@ APP_ID = 29
 def open_folder(folder: Path) -> None:
     """Make the folder. Raises Misconfigured if it cannot be used, or belongs to another App."""
     try:
-        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        make_private_folder(folder)
         theirs = private_files(folder) or key_in(folder).exists()
         taken = theirs and not secret_in(folder).exists()
     except OSError as error:

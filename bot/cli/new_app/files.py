@@ -9,7 +9,8 @@ from bot.cli.new_app.exchange import RegisteredApp
 from bot.config.folder import key_in, make_folder, settings_in
 from bot.config.saved import renewed_text, saved_text
 from bot.errors import Misconfigured
-from bot.system.private_files import OWNER_ONLY
+from bot.system.files import remove_file, replace_file
+from bot.system.private_files import create_private
 
 
 def present(folder: Path) -> list[Path]:
@@ -46,7 +47,7 @@ def write(folder: Path, made: RegisteredApp, more: Mapping[str, str], *, replace
         for path, text in texts.items():
             _write(fresh[path], text)
         for path in texts:
-            fresh[path].replace(path)
+            replace_file(fresh[path], path)
     finally:
         for path in fresh.values():
             path.unlink(missing_ok=True)
@@ -68,10 +69,8 @@ def write_link(folder: Path, page: str) -> str:
 
 def _write(path: Path, text: str) -> None:
     """Nobody else can read the new file at any time."""
-    path.unlink(missing_ok=True)
-    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_CLOEXEC, OWNER_ONLY)
-    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-        os.fchmod(descriptor, OWNER_ONLY)  # the umask may have removed the owner's access too
-        file.write(text)
+    remove_file(path)
+    with os.fdopen(create_private(path), "wb") as file:
+        file.write(text.encode())
         file.flush()
-        os.fsync(descriptor)
+        os.fsync(file.fileno())

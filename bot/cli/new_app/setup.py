@@ -32,6 +32,7 @@ from bot.config.saved import read_saved
 from bot.config.settings import Settings, read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.system.shell import command_line, unsetting
 
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
@@ -238,12 +239,12 @@ def _has_screen(environment: Mapping[str, str]) -> bool:
     if environment.keys() & {"SSH_CONNECTION", "SUDO_USER"}:
         return False
     return bool(environment.get("DISPLAY") or environment.get("WAYLAND_DISPLAY")) or (
-        sys.platform == "darwin" and sys.stdin.isatty()
+        sys.platform in ("darwin", "win32") and sys.stdin.isatty()
     )
 
 
 def _read_lines(loop: asyncio.AbstractEventLoop, use: Any) -> bool:
-    """Call ``use`` with what is typed. False if standard input cannot be waited for, such as a file."""
+    """Call ``use`` with what is typed. False if standard input cannot be waited for: a file, or on Windows."""
 
     def read() -> None:
         text = os.read(sys.stdin.fileno(), 65_536).decode("utf-8", "replace")
@@ -254,7 +255,7 @@ def _read_lines(loop: asyncio.AbstractEventLoop, use: Any) -> bool:
 
     try:
         loop.add_reader(sys.stdin.fileno(), read)
-    except (OSError, ValueError):
+    except (OSError, ValueError, NotImplementedError):
         return False
     return True
 
@@ -282,7 +283,7 @@ def _tell_next(
     steps = [*filter(None, [new.out_of_reach(made.owner, made.slug)])]
     if first:
         steps.append(
-            f"Remove {' and '.join(first)} from the environment (`unset {' '.join(first)}`): "
+            f"Remove {' and '.join(first)} from the environment (`{unsetting(first)}`): "
             f"what it sets comes before {settings_in(folder)}"
         )
     steps.append(f"Install it on your repositories: {made.install}")
@@ -293,10 +294,11 @@ def _tell_next(
         )
     if not made.webhook_secret:
         steps.append(f"Set a webhook secret on {made.page}, and in {settings_in(folder)}")
-    kept = f"ECOS_DATA_DIR={folder} " if exported.get("ECOS_DATA_DIR") else ""
+    kept = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
+    serve, doctor = (command_line(command, **kept) for command in ("serve", "doctor"))
     steps += [
-        f"Start ecos: {kept}ecos serve",
-        f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all: {kept}ecos doctor",
+        f"Start ecos: {serve}",
+        f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all: {doctor}",
         _RULESET,
     ]
     show(

@@ -37,6 +37,7 @@ from bot.config.settings import read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
+from bot.system.shell import WINDOWS
 
 if TYPE_CHECKING:
     from bot.cli.orchestrate.simulated import Simulated
@@ -83,6 +84,8 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     those of `ecos serve`. Beside a running `ecos demo`, and without an App, the group gets a simulated GitHub.
     See docs/machines.md#on-one-machine.
     """
+    if WINDOWS:
+        raise Misconfigured("`ecos orchestrate` needs Linux or macOS: use `ecos serve`, or WSL")
     more, fewer = options.pop("add"), options.pop("remove")
     if more or fewer:
         if len(more + fewer) > 1 or any(one is not None for one in options.values()):

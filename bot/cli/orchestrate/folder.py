@@ -1,7 +1,6 @@
 """Makes the group in a data folder, or checks that the one in it can go on. Raises Misconfigured, Outage or OSError."""
 
 import asyncio
-import fcntl
 import os
 import shutil
 import socket
@@ -29,23 +28,23 @@ from bot.config.folder import (
 from bot.config.group import EtcdAddress, host_and_port, read_group_file
 from bot.config.pbft import EXECUTOR_NAME, FIXED, PbftFile, read_member_file
 from bot.errors import Misconfigured, Outage
+from bot.system.files import sync as sync_file
+from bot.system.locks import lock
 
 
 @contextmanager
-def locked(data: Path, mode: int = fcntl.LOCK_EX) -> Iterator[None]:
+def locked(data: Path) -> Iterator[None]:
     with _opened(data) as descriptor:
-        try:
-            fcntl.flock(descriptor, mode | fcntl.LOCK_NB)
-        except BlockingIOError:
+        if not lock(descriptor):
             raise Misconfigured(
                 f"`ecos orchestrate` already runs in {data}: change its agents with --add or --remove, or stop it"
-            ) from None
+            )
         yield
 
 
 def is_locked(data: Path) -> bool:
     try:
-        with suppress(OSError), locked(data, fcntl.LOCK_SH):
+        with suppress(OSError), locked(data):
             pass
     except Misconfigured:
         return True
@@ -199,8 +198,7 @@ def _check_any(etcd: EtcdAddress) -> None:
 
 def _sync(*paths: Path) -> None:
     for path in paths:
-        with _opened(path) as descriptor:
-            os.fsync(descriptor)
+        sync_file(path)
 
 
 @contextmanager

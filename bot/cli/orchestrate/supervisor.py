@@ -2,7 +2,6 @@
 
 import asyncio
 import shutil
-import signal
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -21,6 +20,7 @@ from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.private_files import write_private
+from bot.system.signals import on_stop_signal
 
 ROUND_S = 0.1
 LEADERLESS_S = 5.0
@@ -56,15 +56,14 @@ class Supervisor:
 
     async def run(self) -> None:
         """Until a signal; a second one kills. Raises Misconfigured if too few members can start."""
-        loop, work = asyncio.get_running_loop(), asyncio.create_task(self._work())
+        work = asyncio.create_task(self._work())
 
         def signalled() -> None:
             if not work.cancel():
                 for child in self._children.values():
                     child.kill()
 
-        for sign in (signal.SIGINT, signal.SIGTERM):
-            loop.add_signal_handler(sign, signalled)
+        on_stop_signal(signalled)
         try:
             with suppress(asyncio.CancelledError):
                 await work

@@ -28,6 +28,7 @@ from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
+from bot.system.shell import renamed
 from bot.vocabulary import IssueId
 
 TIMEOUT = 30.0
@@ -130,7 +131,7 @@ def _show(session: Session, found: Opened) -> None:
     for note in _notes(data, session):
         show_note(note, err=as_json)
     if not as_json:
-        show_note(NEXT.format(session.settings.data_dir), err=False)
+        show_note(renamed(NEXT).format(session.settings.data_dir), err=False)
 
 
 def _notes(data: Data, session: Session) -> list[str]:

@@ -11,6 +11,7 @@ from bot.cli.output.formatting import counted, one_line, show, visible
 from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console, print_table
 from bot.cli.scan.report import Data
+from bot.system.shell import program_name
 
 Row = tuple[str | Text, ...]
 PLANS, BLOCKED, READY = 12, 3, 5
@@ -84,7 +85,9 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
             "\nWhat the plan needs only indirectly is listed, but not in its total.", style="dim"
         )
     if more := sum(map(len, work.values())) - len(rows):
-        out.print(f"\n{more} more: ecos status '{_short(plan['item'])}' --all", style="dim")
+        out.print(
+            f"\n{more} more: {program_name()} status '{_short(plan['item'])}' --all", style="dim"
+        )
 
 
 def _fitting(groups: list[list[Row]], room: int) -> list[Row]:

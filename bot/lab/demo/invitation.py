@@ -1,9 +1,6 @@
 """The text for visitors of the sandbox: which page to open, whom to act as and what to type."""
 
 import re
-import shlex
-import shutil
-import sys
 from itertools import chain
 from pathlib import Path
 
@@ -14,6 +11,7 @@ from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
+from bot.system.shell import command_line, quote, setting, this_program
 from bot.vocabulary import IssueId, ItemKind, RepoName
 
 _LAST = re.compile(r"(?:([\w-]+)/)?([\w.-]+)#([0-9]+)$")
@@ -40,24 +38,25 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         "Type     /ecos help  (then /ecos status, /ecos why, /ecos link …) and watch the answer arrive\n"
         f"{_about_replicas(world, folder)}"
         f"{_turning_green(store, url)}"
-        f"{_reader(folder, f'status {shlex.quote(typed)}')}\n"
+        f"{_reader(folder, f'status {quote(typed)}')}\n"
         f"{_reader(folder, 'events --follow')}\n"
         f"{_reader(folder, 'ready')}\n"
         f"{_reader(folder, 'brief')}\n"
         "Or type  /ecos research --papers-sync --domain multi-agent-systems  (arXiv and Crossref are stand-ins)\n"
-        f"Next     {shlex.quote(called())} demo --story agents  (agents and people share a plan; you can join)\n"
+        f"Next     {this_program()} demo --story agents  (agents and people share a plan; you can join)\n"
         "Ctrl-C ends it."
     )
 
 
 def team_invitation(page: str, folder: Path, token: str) -> str:
     """``token``: that of the guest agent."""
-    place, ecos = shlex.quote(str(folder.absolute())), shlex.quote(called())
+    place, ecos = str(folder.absolute()), this_program()
+    settings = setting({"ECOS_DATA_DIR": place, "ECOS_TOKEN": token})
     return (
         f"Look at  {page}  (the comment of ecos shows who works on what)\n"
         "Join     as the agent guest, in another terminal:\n"
-        f"         export ECOS_DATA_DIR={place} ECOS_TOKEN={token}; {ecos} next\n"
-        f"         (for MCP: ECOS_URL={address_in(folder).read_text().strip()})\n"
+        f"         {settings} {ecos} next\n"
+        f"         (for MCP: ECOS_URL={address_in(folder).read_text('utf-8').strip()})\n"
         f"Then     {ecos} context ITEM, and {ecos} done ITEM --token NUMBER\n"
         'Or be    visitor, below the comment box of an issue, and press "Assign yourself"\n'
         "Ctrl-C ends it."
@@ -106,13 +105,5 @@ def _named_last(store: Store, pull: Issue, title: str) -> Issue | None:
 
 def _reader(folder: Path, command: str) -> str:
     """How to reach this bot from another terminal: with its folder, and the ``ecos`` that runs here."""
-    place = shlex.quote(str(folder.absolute()))
-    return (
-        f"Or       ECOS_DATA_DIR={place} {shlex.quote(called())} {command}  (in another terminal)"
-    )
-
-
-def called() -> str:
-    """The command that started this program, so that it can be used again."""
-    name = sys.argv[0]
-    return name if Path(name).name == "ecos" and name != shutil.which("ecos") else "ecos"
+    line = command_line(command, ECOS_DATA_DIR=str(folder.absolute()))
+    return f"Or       {line}  (in another terminal)"

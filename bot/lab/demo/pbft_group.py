@@ -219,4 +219,6 @@ class PbftGroup:
         return self._local.path / f"{name}.log"
 
     def _ended(self, name: str) -> BrokenInvariant:
-        return BrokenInvariant(f"replica {name} has ended:\n{self._log(name).read_text()[-2_000:]}")
+        return BrokenInvariant(
+            f"replica {name} has ended:\n{self._log(name).read_text('utf-8', 'replace')[-2_000:]}"
+        )

@@ -1,18 +1,18 @@
 """The story ``showcase``: the pages that visitors are sent to, and how it is loaded for them."""
 
-import shlex
 from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
-from bot.lab.demo.invitation import called, page_of
+from bot.lab.demo.invitation import page_of
 from bot.lab.demo.run import DemoRun
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.record.comment import anchor
+from bot.system.shell import this_program
 
 PLAN = Stop(
     "plan",
@@ -38,7 +38,7 @@ COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
 
 
 def invitation(stage: DemoRun) -> str:
-    url, ecos = f"{stage.box.url}/try", shlex.quote(called())
+    url, ecos = f"{stage.box.url}/try", this_program()
     return (
         f"Look at  {url}/{PLAN.name}\n"
         f"         {PLAN.title}, on a simulated GitHub.\n"

@@ -5,8 +5,9 @@ in its argument, in seconds.
 """
 
 import json
-import select
+import os
 import sys
+from threading import Timer
 
 import numpy as np
 from scipy.optimize import linear_sum_assignment
@@ -42,7 +43,16 @@ def solve(gains: list[list[int]], capacities: list[int], loads: list[int]) -> li
         columns = np.where(short, np.minimum(most, 4 * columns), columns)
 
 
+def _next_line(timeout: float) -> str:
+    idle = Timer(timeout, os._exit, [0])
+    idle.start()
+    try:
+        return sys.stdin.readline()
+    finally:
+        idle.cancel()
+
+
 if __name__ == "__main__":
-    while select.select([0], [], [], float(sys.argv[1]))[0] and (line := sys.stdin.readline()):
+    while line := _next_line(float(sys.argv[1])):
         sys.stdout.write(json.dumps(solve(*json.loads(line))) + "\n")
         sys.stdout.flush()

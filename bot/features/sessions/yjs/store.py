@@ -1,13 +1,13 @@
 """``sessions.db``: the edits of each session, in one stream for each run of a replica that accepted some."""
 
 import asyncio
-import os
 from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Callable, Sequence
 from pathlib import Path
 
 from bot.errors import Outage
 from bot.messaging.database import Database
+from bot.system.files import sync
 
 OVERHEAD = 100
 """Bytes that each edit counts towards the size limit, besides its length."""
@@ -115,7 +115,6 @@ class Store:
 def _sync(log: Path) -> None:
     """SQLite holds no lock on its write-ahead log, so closing the file here releases none."""
     try:
-        with log.open("rb") as file:
-            os.fsync(file.fileno())
+        sync(log)
     except OSError as error:
         raise Outage(f"{log} cannot be written: {error.strerror}") from error

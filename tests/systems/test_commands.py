@@ -1,0 +1,162 @@
+"""What a user of one machine does, with the installed programs."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+from bot.config.crews import crew_python
+from tests.systems.conftest import GitHub, Running, User, free_port, sandbox
+
+pytestmark = pytest.mark.long
+PLAN = "Déployer → 本番"
+TASKS = "## Plan\n\n- [ ] Network protocols: gerivdb/FLUENCE#20\n- [ ] Write the manual\n"
+
+
+def test_the_second_name_is_the_same_program_and_names_itself(user: User) -> None:
+    assert user.run("version", name="ecos-bot") == user.run("version")
+    assert "ecos-bot status 'api#12'" in user.run("--help", name="ecos-bot")
+    assert "`ecos-bot scan OWNER`" in user.run("status", name="ecos-bot", code=2)
+    assert "`ecos scan OWNER`" in user.run("status", code=2)
+
+
+def test_a_scan_of_recorded_repositories(user: User) -> None:
+    folder = Path(os.environ.get("ECOS_CONFORMANCE_DATA", "absent"))
+    data, tool = folder / "real/bitcoin-core.json.gz", folder / "../tools/recorded_github.py"
+    if not (data.exists() and tool.exists()):
+        pytest.skip("ECOS_CONFORMANCE_DATA has no recorded repositories, or no tool beside them")
+    server = subprocess.Popen((sys.executable, tool, data), stdout=subprocess.PIPE)
+    user.stack.enter_context(server)
+    user.stack.callback(server.kill)
+    assert server.stdout is not None
+    user.environment |= {
+        "ECOS_GITHUB_API_URL": server.stdout.readline().decode().strip(),
+        "GH_TOKEN": "any",
+    }
+
+    scan = json.loads(user.run("scan", "bitcoin-core", "--json"))
+
+    assert (len(scan["items"]), scan["counts"]["parked"]) == (2_703, 0)
+    plans = {plan["item"][-4:]: (plan["done"], plan["total"]) for plan in scan["plans"]}
+    assert (plans["1235"], plans["1392"], plans["1065"]) == ((12, 14), (13, 17), (4, 5))
+
+
+def test_a_scan_is_read_later_and_no_character_is_lost_in_a_pipe(user: User) -> None:
+    github = sandbox(user)
+    number = github.post("WAZAA/issues", title=PLAN, body=TASKS)["number"]
+    user.environment |= {"ECOS_GITHUB_API_URL": str(github.api.base_url), "GH_TOKEN": github.token}
+
+    user.run("scan", "gerivdb")
+
+    assert PLAN in user.run("status", f"WAZAA#{number}")
+    assert "all intact" in user.run("backup", "copy.sqlite")
+
+
+@pytest.fixture
+def served(user: User) -> tuple[GitHub, Running]:
+    """A bot with an App and webhooks, which has imported everything."""
+    github = sandbox(user, "--webhook", f"http://127.0.0.1:{free_port()}/webhooks")
+    user.environment["ECOS_DATA_DIR"] = str(github.data)
+    bot = user.start("serve")
+    bot.said("Dashboard:")
+    bot.until(lambda: github.comments("FLUENCE/issues/20", "<!--"))
+    return github, bot
+
+
+def test_a_bot_has_its_ledger_alone_shows_its_dashboard_and_stops_cleanly(
+    user: User, served: tuple[GitHub, Running]
+) -> None:
+    github, bot = served
+    user.environment |= {"ECOS_PORT": "0", "ECOS_DASHBOARD_PORT": "0"}
+
+    assert "another ecos is writing this ledger" in user.run("serve", code=2)
+    page = httpx.get(bot.said("Dashboard:"), follow_redirects=True, trust_env=False)
+    assert "<html" in page.raise_for_status().text
+    findings = json.loads(user.run("doctor", "--json"))["findings"]
+    assert [row["level"] for row in findings if row["check"] == "files"] == ["ok"]
+    assert bot.stop() == 0
+    assert "Traceback" not in bot.output
+    assert not (github.data / "address").exists()
+
+
+@pytest.mark.usefixtures("served")
+def test_an_agent_claims_an_issue_over_stdio(user: User) -> None:
+    token = json.loads(user.run("agent", "add", "ada", "--json"))["token"]
+    user.environment["ECOS_TOKEN"] = token
+    server = user.popen("mcp", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    assert server.stdin is not None
+
+    def ask(method: str, **params: Any) -> Any:
+        assert server.stdin is not None
+        assert server.stdout is not None
+        request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+        server.stdin.write(json.dumps(request, ensure_ascii=False).encode() + b"\r\n")
+        server.stdin.flush()
+        return json.loads(server.stdout.readline())["result"]
+
+    def call(name: str, **arguments: Any) -> Any:
+        answer = ask("tools/call", name=name, arguments=arguments)["structuredContent"]
+        assert answer["ok"], answer
+        return answer
+
+    client = {"name": "test", "version": "1"}
+    ask("initialize", protocolVersion="2025-06-18", capabilities={}, clientInfo=client)
+    claim = call("claim", item="FLUENCE#20")
+    call("note", item="FLUENCE#20", text=PLAN, token=claim["token"])
+
+    assert PLAN in str(call("context", item="FLUENCE#20"))
+    server.stdin.close()
+    assert server.wait() == 0
+
+
+def test_a_crew_makes_a_draft(user: User, served: tuple[GitHub, Running]) -> None:
+    if not crew_python().exists():
+        pytest.skip("CrewAI is not installed")
+    github, bot = served
+    number = github.post("WAZAA/issues", title=PLAN, body=TASKS)["number"]
+    github.post(f"WAZAA/issues/{number}/comments", body="/ecos track")
+    bot.until(lambda: github.comments(f"WAZAA/issues/{number}", "<!--"))
+
+    draft = json.loads(user.run("docs", "--link-theory", "--issue", f"WAZAA#{number}", "--json"))
+
+    assert draft["engine"] == "crew", draft
+
+
+def test_the_demo_passes_its_audit_and_leaves_no_file(user: User, tmp_path: Path) -> None:
+    (temporary := tmp_path / "temporary").mkdir()
+    user.environment |= dict.fromkeys(("TMPDIR", "TEMP", "TMP"), str(temporary))
+
+    assert "All checks passed" in user.run("demo", "--once", "--port", "0")
+    assert [*temporary.iterdir(), *user.folder.iterdir()] == []
+
+
+def test_another_terminal_finds_the_demo_until_it_is_stopped(user: User) -> None:
+    demo = user.start("demo", "--port", "0")
+    demo.said("Ready.")
+
+    assert "WAZAA#29" in user.run("status")
+    assert demo.stop() == 0
+    assert "has no data" in user.run("status", code=2)
+
+
+def test_a_reader_may_close_the_pipe(user: User) -> None:
+    process = user.popen("version", stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    assert process.stdout is not None
+    assert process.stderr is not None
+    process.stdout.close()
+
+    assert (process.stderr.read(), process.wait()) == (b"", 1)
+
+
+if sys.platform == "win32":
+
+    @pytest.mark.parametrize("words", ["orchestrate --agents a,b,c", "demo --replicas 3"])
+    def test_what_windows_cannot_run_says_so_in_one_line(user: User, words: str) -> None:
+        (line,) = user.run(*words.split(), code=2).splitlines()
+
+        assert "Linux or macOS" in line

@@ -1,0 +1,169 @@
+"""What ``bot/system/`` promises on every system. ``tests/system/`` has the details for Linux."""
+
+import asyncio
+import gc
+import os
+import socket
+import struct
+import sys
+from contextlib import closing, suppress
+from pathlib import Path
+from threading import Timer
+
+import pytest
+
+from bot.config.folder import settings_in
+from bot.config.saved import read_saved
+from bot.errors import Misconfigured
+from bot.system import shell
+from bot.system.child_process import ChildProcess
+from bot.system.event_loop import new_event_loop
+from bot.system.files import replace_file
+from bot.system.locks import FileLock
+from bot.system.places import find_program
+from bot.system.private_files import is_exposed, is_own, make_private, write_private
+
+PARENT = """
+import subprocess, sys
+child = subprocess.Popen([sys.executable, "-c", "print(flush=True); import time; time.sleep(3600)"], stdout=sys.stdout)
+sys.stdin.read()
+"""
+
+
+@pytest.mark.parametrize("how", ["killed", "asked", "exits"])
+def test_no_grandchild_outlives_a_child(how: str) -> None:
+    """The pipe ends only when the grandchild, which holds it too, is gone."""
+
+    async def rest_of_output() -> bytes:
+        process = await ChildProcess((sys.executable, "-c", PARENT)).start()
+        assert await process.stdout.readline()
+        if how == "asked":
+            await process.stop(3_600)
+        elif how == "killed":
+            process.kill()
+        else:
+            process.stdin.close()
+        rest = await process.stdout.read()
+        await process.stop()
+        return rest
+
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        assert runner.run(rest_of_output()) == b""
+
+
+@pytest.mark.filterwarnings("ignore:unclosed <socket")  # asyncio on Windows, if it cannot accept
+def test_a_server_goes_on_after_clients_that_reset_their_connections() -> None:
+    async def answer(_: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        with suppress(OSError), closing(writer):
+            writer.write(b"here")
+
+    async def last_answer() -> bytes:
+        async with await asyncio.start_server(answer, "127.0.0.1", 0) as server:
+            address = server.sockets[0].getsockname()
+            linger = struct.pack("HH" if sys.platform == "win32" else "ii", 1, 0)
+            for _ in range(5):
+                with socket.create_connection(address) as client:
+                    client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, linger)
+            reader, writer = await asyncio.open_connection(*address)
+            with closing(writer):
+                return await reader.read()
+
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        assert runner.run(last_answer()) == b"here"
+    gc.collect()
+
+
+def test_a_lock_has_one_holder_until_it_is_closed(tmp_path: Path) -> None:
+    with closing(FileLock(tmp_path / "lock")), pytest.raises(BlockingIOError):
+        FileLock(tmp_path / "lock")
+    FileLock(tmp_path / "lock").close()
+
+
+if sys.platform == "win32":
+    import win32security as security
+
+    def expose(path: Path) -> None:
+        everybody = security.ConvertStringSecurityDescriptorToSecurityDescriptor(
+            "D:P(A;;FA;;;WD)", security.SDDL_REVISION_1
+        )
+        security.SetFileSecurity(str(path), security.DACL_SECURITY_INFORMATION, everybody)
+
+else:
+    import fcntl
+
+    def expose(path: Path) -> None:
+        path.chmod(0o644)
+
+    def test_a_lock_excludes_that_of_earlier_versions(tmp_path: Path) -> None:
+        with (tmp_path / "lock").open("wb") as earlier:
+            with closing(FileLock(tmp_path / "lock")), pytest.raises(BlockingIOError):
+                fcntl.flock(earlier, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            fcntl.flock(earlier, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            with pytest.raises(BlockingIOError):
+                FileLock(tmp_path / "lock")
+
+
+def test_settings_that_others_may_read_are_refused(tmp_path: Path) -> None:
+    write_private(path := settings_in(tmp_path), "A=1\n")
+    assert (is_own(path), is_exposed(path), path.read_bytes()) == (True, False, b"A=1\n")
+
+    expose(path)
+    with pytest.raises(Misconfigured, match="icacls" if shell.WINDOWS else "chmod 600"):
+        read_saved(tmp_path)
+
+    make_private(path)
+    assert read_saved(tmp_path) == {"A": "1"}
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_settings_from_powershell_keep_their_backslashes(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, encoding: str
+) -> None:
+    monkeypatch.setattr("bot.config.saved.WINDOWS", True)
+    lines = r"A=C:\Zoé\new", r"B='\\server\a b'", 'C="C:\\O\'Hara\\"'
+    make_private(path := settings_in(tmp_path))
+    path.write_bytes("\r\n".join(lines).encode(encoding))
+
+    assert [*read_saved(tmp_path).values()] == [r"C:\Zoé\new", r"\\server\a b", "C:\\O'Hara\\"]
+
+
+def test_a_file_is_replaced_though_somebody_is_reading_it(tmp_path: Path) -> None:
+    old, new = tmp_path / "old", tmp_path / "new"
+    old.write_bytes(b"old")
+    new.write_bytes(b"new")
+    with old.open("rb") as reader:
+        Timer(0.05, reader.close).start()
+        replace_file(new, old)
+
+    assert old.read_bytes() == b"new"
+
+
+def test_a_program_in_the_current_folder_hides_none_on_the_path(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    name = "git.exe" if shell.WINDOWS else "git"
+    for folder in ("checkout", "programs"):
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / name).touch(0o755)
+    monkeypatch.chdir(tmp_path / "checkout")
+
+    monkeypatch.setenv("PATH", os.pathsep.join((".", "")))
+    assert find_program("git") is None
+    monkeypatch.setenv("PATH", os.pathsep.join((".", str(tmp_path / "programs"))))
+    assert find_program("git") == str(tmp_path / "programs" / name)
+
+
+@pytest.mark.parametrize(
+    ("windows", "line"),
+    [
+        (False, """ECOS_DATA_DIR='Zoé'"'"'s $x' '{}' serve"""),
+        (True, "$env:ECOS_DATA_DIR='Zoé''s $x'; & '{}' serve"),
+    ],
+)
+def test_a_printed_command_starts_this_program_whatever_the_path_has(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, windows: bool, line: str
+) -> None:
+    monkeypatch.setattr(shell, "WINDOWS", windows)
+    monkeypatch.setattr(sys, "argv", [started := str(tmp_path / "my tools" / "ecos-bot")])
+
+    assert shell.command_line("serve", ECOS_DATA_DIR="Zoé's $x") == line.format(started)
