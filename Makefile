@@ -135,7 +135,7 @@ test-windows: setup $(WINDOWS)/.locked ## the installed wheel with Python for Wi
 	@$(BIN)/mypy --strict --platform win32 --cache-dir .mypy_cache/windows bot tests/systems
 	@$(BIN)/python -m pip wheel --quiet --no-build-isolation --no-deps --no-index --wheel-dir $(WINDOWS) .
 	@$(WINE) -m pip install --quiet --no-deps --no-index --no-compile --force-reinstall --find-links $(WINDOWS) ecos 2>&1 | cat
-	@$(WINE) -m pytest -q --confcutdir tests/systems tests/systems 2>&1 | cat
+	@(trap '$(WINDOWS)/wine wineboot --kill' EXIT; $(WINE) -m pytest -q --confcutdir tests/systems tests/systems) 2>&1 | cat
 
 $(WINDOWS)/.locked: requirements/dev.txt requirements/crew.txt tests/systems/wine.sh | $(UV)
 	@tests/systems/wine.sh $(WINDOWS) "$(CONDA)" $(UV)

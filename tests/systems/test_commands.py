@@ -15,6 +15,7 @@ from tests.systems.conftest import GitHub, Running, User, free_port, sandbox
 
 pytestmark = pytest.mark.long
 PLAN = "Déployer → 本番"
+ROLL_UP, REPLY = "Progress of", "Linked:"
 TASKS = "## Plan\n\n- [ ] Network protocols: gerivdb/FLUENCE#20\n- [ ] Write the manual\n"
 
 
@@ -57,14 +58,47 @@ def test_a_scan_is_read_later_and_no_character_is_lost_in_a_pipe(user: User) -> 
     assert "all intact" in user.run("backup", "copy.sqlite")
 
 
+def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) -> None:
+    github, issue = sandbox(user), "WAZAA/issues/1"
+    github.post("WAZAA/issues", title=PLAN, body=TASKS)
+    policy = "owners: [gerivdb]\r\nadopted: [gerivdb]\r\nmaster_issues: ['gerivdb/WAZAA#1']\r\n"
+    (user.folder / "ecosystem.yml").write_bytes(policy.encode("utf-16"))  # as PowerShell 5 does
+    user.environment |= {
+        "ECOS_GITHUB_API_URL": str(github.api.base_url),
+        "GH_TOKEN": github.token,
+        "ECOS_ECOSYSTEM": "ecosystem.yml",
+        "ECOS_PORT": str(free_port()),
+    }
+
+    def answers(target: str) -> list[str]:
+        return [body for body in github.comments(issue, REPLY) if target in body]
+
+    first = user.start("serve", "--poll")
+    first.until(lambda: github.comments(issue, ROLL_UP))
+    github.post(f"{issue}/comments", body="/ecos link DevTools#162 as depends-on")
+    first.until(lambda: answers("DevTools"))
+    first.kill()
+    github.post(f"{issue}/comments", body="/ecos link Extension#1 as depends-on")
+    second = user.start("serve", "--poll")
+    second.until(lambda: answers("Extension"))
+
+    assert second.stop() == 0
+    assert [len(answers(target)) for target in ("DevTools", "Extension")] == [1, 1]
+    assert len(github.comments(issue, ROLL_UP)) == 1
+    assert "all intact" in user.run("log", "verify")
+
+
 @pytest.fixture
 def served(user: User) -> tuple[GitHub, Running]:
-    """A bot with an App and webhooks, which has imported everything."""
+    """A bot with an App and webhooks, the plan WAZAA#1, and the issue WAZAA#2."""
     github = sandbox(user, "--webhook", f"http://127.0.0.1:{free_port()}/webhooks")
     user.environment["ECOS_DATA_DIR"] = str(github.data)
     bot = user.start("serve")
     bot.said("Dashboard:")
-    bot.until(lambda: github.comments("FLUENCE/issues/20", "<!--"))
+    github.post("WAZAA/issues", title=PLAN, body=TASKS)
+    github.post("WAZAA/issues", title="Write the manual")
+    github.post("WAZAA/issues/1/comments", body="/ecos track")
+    bot.until(lambda: github.comments("WAZAA/issues/1", ROLL_UP))
     return github, bot
 
 
@@ -86,7 +120,9 @@ def test_a_bot_has_its_ledger_alone_shows_its_dashboard_and_stops_cleanly(
 
 @pytest.mark.usefixtures("served")
 def test_an_agent_claims_an_issue_over_stdio(user: User) -> None:
-    token = json.loads(user.run("agent", "add", "ada", "--json"))["token"]
+    token = json.loads(user.run("agent", "add", "ada", "--repositories", "WAZAA", "--json"))[
+        "token"
+    ]
     user.environment["ECOS_TOKEN"] = token
     server = user.popen("mcp", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     assert server.stdin is not None
@@ -106,25 +142,22 @@ def test_an_agent_claims_an_issue_over_stdio(user: User) -> None:
 
     client = {"name": "test", "version": "1"}
     ask("initialize", protocolVersion="2025-06-18", capabilities={}, clientInfo=client)
-    claim = call("claim", item="FLUENCE#20")
-    call("note", item="FLUENCE#20", text=PLAN, token=claim["token"])
+    claim = call("claim", item="WAZAA#2")
+    call("note", item="WAZAA#2", text=PLAN, token=claim["token"])
 
-    assert PLAN in str(call("context", item="FLUENCE#20"))
+    assert PLAN in str(call("context", item="WAZAA#2"))
     server.stdin.close()
     assert server.wait() == 0
 
 
-def test_a_crew_makes_a_draft(user: User, served: tuple[GitHub, Running]) -> None:
+@pytest.mark.usefixtures("served")
+def test_a_crew_makes_a_draft(user: User) -> None:
     if not crew_python().exists():
         pytest.skip("CrewAI is not installed")
-    github, bot = served
-    number = github.post("WAZAA/issues", title=PLAN, body=TASKS)["number"]
-    github.post(f"WAZAA/issues/{number}/comments", body="/ecos track")
-    bot.until(lambda: github.comments(f"WAZAA/issues/{number}", "<!--"))
 
-    draft = json.loads(user.run("docs", "--link-theory", "--issue", f"WAZAA#{number}", "--json"))
+    draft = json.loads(user.run("docs", "--link-theory", "--issue", "WAZAA#1", "--json"))
 
-    assert draft["engine"] == "crew", draft
+    assert "Drafted by ecos's agents" in draft["text"], "else it was made from the template"
 
 
 def test_the_demo_passes_its_audit_and_leaves_no_file(user: User, tmp_path: Path) -> None:
