@@ -12,7 +12,7 @@ import apsw
 from bot.errors import Misconfigured, NewerLedger
 from bot.system.files import sync
 from bot.system.locks import FileLock
-from bot.system.private_files import make_private
+from bot.system.private_files import make_journal_private, make_private
 
 APPLICATION_ID = 0x65636F73
 """``ecos`` in SQLite's header. ecos never writes to a database without it."""
@@ -87,9 +87,7 @@ def open_writer(path: Path, vfs: str | None, synchronous: str) -> apsw.Connectio
         if not db.table_exists("main", "meta"):
             _create(db)
         _lift(db)
-        _make_files_private(
-            path
-        )  # on Windows, those that SQLite has made are as open as the folder
+        make_journal_private(path)
         sync(path.parent)  # else a new file may not survive a power loss
     return db
 

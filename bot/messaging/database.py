@@ -8,7 +8,7 @@ from typing import Any
 import apsw
 
 from bot.errors import Outage
-from bot.system.private_files import make_private
+from bot.system.private_files import make_journal_private, make_private
 
 BUSY = 250
 """Milliseconds to wait for another process that writes."""
@@ -61,5 +61,7 @@ class Database:
         except apsw.Error:
             db.close()
             raise
+        if self._path is not None:
+            make_journal_private(self._path)
         self._db = db
         return db

@@ -72,12 +72,9 @@ def create_private(path: Path) -> int:
 
 def restrict(path: Path) -> None:
     """Take away the access of other users."""
-    access = _private(inherited=path.is_dir()).GetSecurityDescriptorDacl()
     what = security.DACL_SECURITY_INFORMATION | security.PROTECTED_DACL_SECURITY_INFORMATION
     with _os_errors(path):
-        security.SetNamedSecurityInfo(
-            str(path), security.SE_FILE_OBJECT, what, None, None, access, None
-        )
+        security.SetFileSecurity(str(path), what, _private(inherited=path.is_dir()))
 
 
 def _security_of(path: Path) -> Any:

@@ -110,7 +110,7 @@ def test_a_bot_has_its_ledger_alone_shows_its_dashboard_and_stops_cleanly(
 
     assert "another ecos is writing this ledger" in user.run("serve", code=2)
     page = httpx.get(bot.said("Dashboard:"), follow_redirects=True, trust_env=False)
-    assert "<html" in page.raise_for_status().text
+    assert (page.status_code, "Sign in" in page.text) == (401, True)
     findings = json.loads(user.run("doctor", "--json"))["findings"]
     assert [row["level"] for row in findings if row["check"] == "files"] == ["ok"]
     assert bot.stop() == 0

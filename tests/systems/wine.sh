@@ -11,9 +11,10 @@ if ! command -v wine >/dev/null || ! command -v x86_64-w64-mingw32-gcc >/dev/nul
   exit 1
 fi
 
+# numpy needs functions that only the C library of Windows has; it comes with Python.
 cat > "$folder/wine" <<SCRIPT
 #!/bin/sh
-export WINEPREFIX='$folder/prefix' WINEDEBUG=-all WINEDLLOVERRIDES='mscoree=;mshtml=;winedbg.exe='
+export WINEPREFIX='$folder/prefix' WINEDEBUG=-all WINEDLLOVERRIDES='mscoree=;mshtml=;winedbg.exe=;ucrtbase=n,b'
 export WINEPATH='Z:$folder/python;Z:$folder/python/Library/bin'
 exec '$(command -v wine)' "\$@"
 SCRIPT
