@@ -50,7 +50,7 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
 
 OF_ONE_SYSTEM = re.compile(
     r"import (?:fcntl|filelock|grp|msvcrt|pwd|resource|select|selectors|termios|tty|uvloop|win32\w+|bot.system.windows)"
-    r"|os\.(?:fork|kill|killpg|nice|[gs]et\w*[ugs]id|setpgrp|f?ch(?:mod|own)|symlink|sched_\w+|O_(?!RDONLY)\w+)"
+    r"|os\.(?:fork|kill|killpg|nice|[gs]et\w*[ugs]id|setpgrp|f?ch(?:mod|own)|symlink|sched_\w+|O_(?!RD|WR)\w+)"
     r"|signal\.(?:SIG(?!INT|TERM|_)\w+|sigwait|pthread_\w+|alarm)|shutil\.which|socket\.(?:AF_UNIX|SO_REUSE\w+)"
     r"|\.(?:st_[ug]id|st_mode|chmod|symlink_to|add_signal_handler|connect_(?:read|write)_pipe)"
 )

@@ -23,9 +23,24 @@ _NOT_INHERITED = ("ECOS_", "GH_", "GITHUB_", "XDG_", "PYTHONUTF8", "PYTHONIOENCO
 _LOGS = count()
 
 if sys.platform == "win32":
-    STOP, OWN_GROUP = signal.CTRL_BREAK_EVENT, subprocess.CREATE_NEW_PROCESS_GROUP
+    import ctypes
+
+    OWN_CONSOLE = subprocess.CREATE_NO_WINDOW
+    # A job of CI may ignore Ctrl-C, and its children would too.
+    ctypes.windll.kernel32.SetConsoleCtrlHandler(None, False)
+
+    def press_ctrl_c(pid: int) -> None:
+        """It reaches all processes of a console, so one more process enters that."""
+        calls = "FreeConsole()", f"AttachConsole({pid})", "SetConsoleCtrlHandler(None, 1)"
+        script = "".join(f"; kernel.{call}" for call in (*calls, "GenerateConsoleCtrlEvent(0, 0)"))
+        command = sys.executable, "-c", f"import ctypes; kernel = ctypes.windll.kernel32{script}"
+        subprocess.run(command, input=b"", capture_output=True, check=True)
+
 else:
-    STOP, OWN_GROUP = signal.SIGINT, 0
+    OWN_CONSOLE = 0
+
+    def press_ctrl_c(pid: int) -> None:
+        os.kill(pid, signal.SIGINT)
 
 
 @dataclass
@@ -50,8 +65,7 @@ class Running:
         return next(iter(self.output.partition(words)[2].split()), "")
 
     def stop(self) -> int:
-        """As a key in its terminal does."""
-        self.process.send_signal(STOP)
+        press_ctrl_c(self.process.pid)
         return self.process.wait()
 
     def kill(self) -> None:
@@ -68,9 +82,7 @@ class User:
     def popen(self, *words: str, name: str = "ecos", **options: Any) -> "subprocess.Popen[bytes]":
         options.setdefault("stdin", subprocess.DEVNULL)
         command = [str(PROGRAMS / name), *words]
-        process = subprocess.Popen(
-            command, cwd=self.folder, env=self.environment, creationflags=OWN_GROUP, **options
-        )
+        process = subprocess.Popen(command, cwd=self.folder, env=self.environment, **options)
         self.stack.enter_context(process)
         self.stack.callback(process.kill)
         return process
@@ -85,24 +97,8 @@ class User:
     def start(self, *words: str) -> Running:
         log = self.folder.parent / f"{words[0]}-{next(_LOGS)}.log"
         with log.open("wb") as file:
-            return Running(self.popen(*words, stdout=file, stderr=file), log)
-
-
-@pytest.fixture(scope="session", autouse=True)
-def _console() -> None:
-    """Windows sends Ctrl-Break through a console. Without one, this takes that of a process without a window."""
-    if sys.platform == "win32":
-        import ctypes  # noqa: PLC0415
-
-        kernel, pipe = ctypes.windll.kernel32, subprocess.PIPE
-        if not kernel.GetConsoleProcessList((ctypes.c_ulong * 1)(), 1):
-            command = sys.executable, "-c", "print(flush=True); open(0).read()"
-            hidden = subprocess.CREATE_NO_WINDOW
-            with subprocess.Popen(command, stdin=pipe, stdout=pipe, creationflags=hidden) as owner:
-                assert owner.stdout is not None
-                owner.stdout.readline()
-                kernel.FreeConsole()
-                assert kernel.AttachConsole(owner.pid)
+            process = self.popen(*words, stdout=file, stderr=file, creationflags=OWN_CONSOLE)
+        return Running(process, log)
 
 
 @pytest.fixture
