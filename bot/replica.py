@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any
 
 from bot.config.policy import check_change, losses, policy_hash
+from bot.errors import Misconfigured
 from bot.github.pacer import Pacer
 from bot.github.reconcile import Attempt
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -32,11 +33,12 @@ from bot.record.policy import Policy
 from bot.record.text import Place
 from bot.state.backlog import WaitKind, backlog
 from bot.state.feature_tables.agents import bot_works_in
+from bot.state.imports import is_made_up
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, TextId
 from bot.webhooks.endpoint import Lag, WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import Waiting, WorkMeters
-from bot.webhooks.translate import Texts
+from bot.webhooks.translate import Texts, Translated
 from bot.webhooks.translate.table import handles
 
 NOTICEABLE = Duration(5_000)
@@ -153,9 +155,14 @@ class Replica:
         }
 
     def recover(self) -> None:
-        """Restore the state and the waiting causes from the log."""
+        """Restore the state and the waiting causes from the log. Raises Misconfigured."""
         history = self._ports.history
         state = recover(history)
+        if self._ports.as_user and not all(map(is_made_up, state.installations)):
+            raise Misconfigured(
+                "This is the data folder of an App, and a token cannot take it over: "
+                "set ECOS_APP_ID and the App's key, or name another folder in ECOS_DATA_DIR"
+            )
         self._context.resume(state, waiting_inbounds(history, state))
 
     async def adopt(self, policy: Policy | None) -> None:
@@ -199,10 +206,11 @@ class Replica:
     def _endpoint(
         self, hook: WebhookSettings, standing: Callable[[Place, str], TextId | None]
     ) -> WebhookEndpoint:
-        def admits(inbound: Inbound) -> bool:
+        def admits(webhook: Translated) -> bool:
+            inbound = webhook.inbound
             if isinstance(inbound, GOING):
                 self._context.leaving.add(cause_of(hook.app_id, inbound.source.delivery))
-            return admitted(inbound, self.state)
+            return admitted(inbound, self.state, webhook.repository)
 
         return WebhookEndpoint(
             hook,
@@ -211,6 +219,7 @@ class Replica:
             Texts(self._salt, standing, lambda bot, repo: bot_works_in(bot, repo, self.state)),
             lambda *_: None,
             encode=self._context.own.encode,
+            attributed=self._ports.attributed,
         )
 
     async def _propose(self, proposal: Proposal) -> None:

@@ -82,7 +82,8 @@ class AsUser:
         outcome = await self._github.send(replace(call, path=path, query=(*query.items(),)))
         if not (isinstance(outcome, Answer) and isinstance(outcome.body, list)):
             return outcome
-        served = [repository for repository in outcome.body if self._home(repository) is owner]
+        # by id: the accounts may have been read again meanwhile
+        served = [r for r in outcome.body if (self._home(r) or {}).get("id") == owner["id"]]
         return replace(outcome, body={"repositories": served})
 
     async def _installation_of(self, repository: Call) -> Outcome:
@@ -93,14 +94,21 @@ class AsUser:
         return _MISSING if owner is None else Answer(200, body=_installation(owner))
 
     def _home(self, repository: object) -> Json | None:
-        """The owner of a repository that is served. Without the right to push, GitHub tells nobody's rights."""
+        """The owner of a repository that is served."""
         match repository:
-            case {"permissions": {"push": False}}:
-                return None
-            case {"owner": {"id": int(owner)}}:
+            case {"owner": {"id": int(owner)}} if not is_read_only(repository):
                 return self._accounts.get(token_installation(UserId(owner)))
             case _:
                 return None
+
+
+def is_read_only(repository: object) -> bool:
+    """Such a repository is not served: without the right to push, GitHub tells nobody's rights."""
+    match repository:
+        case {"permissions": {"push": False}}:
+            return True
+        case _:
+            return False
 
 
 def _object(outcome: Outcome) -> Json | None:

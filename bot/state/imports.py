@@ -11,7 +11,7 @@ from bot.record.listed import ImportAdvanced, ImportBegun, Query, Relatives
 from bot.state import deliveries
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import FOREVER, Index, InstallationId, Instant, RepoId, UserId
+from bot.vocabulary import FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
 
 TOKENS = 2**52
 ITEMS = "issues"
@@ -67,9 +67,24 @@ def is_scan(installation: InstallationId | None) -> bool:
     return installation is not None and installation < 0
 
 
+def is_made_up(installation: InstallationId) -> bool:
+    return not 0 <= installation < TOKENS
+
+
+def outgrown(state: State, *, as_user: bool) -> list[InstallationId]:
+    """The made-up installations that a server replaces: those of a scan and, with an App, those of a token."""
+    return sorted(filter(is_scan if as_user else is_made_up, state.installations))
+
+
 def scanned(state: State) -> bool:
     """Whether a scan filled this state, and no server has taken it over."""
     return any(map(is_scan, state.installations))
+
+
+def with_unknown_rights(state: State) -> set[RepoId]:
+    """The repositories with texts whose writers' rights a scan could not fetch."""
+    statements = state.statements.items() if SCANS.of(state) else ()
+    return {at.item.repo for at, one in statements if one.provenance.right is Permission.UNKNOWN}
 
 
 def first_imports(state: State) -> Iterator[RepoId]:

@@ -59,16 +59,16 @@ def test_a_scan_is_read_later_and_no_character_is_lost_in_a_pipe(user: User) -> 
 
 
 def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) -> None:
-    github, issue = sandbox(user), "WAZAA/issues/1"
+    github, issue = sandbox(user, "--no-app"), "WAZAA/issues/1"
     github.post("WAZAA/issues", title=PLAN, body=TASKS)
-    policy = "owners: [gerivdb]\r\nadopted: [gerivdb]\r\nmaster_issues: ['gerivdb/WAZAA#1']\r\n"
-    (user.folder / "ecosystem.yml").write_bytes(policy.encode("utf-16"))  # as PowerShell 5 does
     user.environment |= {
         "ECOS_GITHUB_API_URL": str(github.api.base_url),
         "GH_TOKEN": github.token,
-        "ECOS_ECOSYSTEM": "ecosystem.yml",
         "ECOS_PORT": str(free_port()),
     }
+    user.run("init", "--owner", "gerivdb", "--master", "WAZAA#1", "--adopt", "--yes")
+    policy = user.folder / "ecosystem.yml"
+    policy.write_text(policy.read_text("utf-8"), "utf-16", newline="\r\n")  # as PowerShell 5 does
 
     def answers(target: str) -> list[str]:
         return [body for body in github.comments(issue, REPLY) if target in body]

@@ -11,10 +11,10 @@ from collections.abc import Callable, Iterator
 
 from bot.errors import Outage
 from bot.github.reader import NotOffered
-from bot.orchestrator.inputs.admission import admitted
+from bot.orchestrator.inputs.admission import admitted, reselects
 from bot.orchestrator.inputs.incoming_text import has_left, source_of
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.sync.survey import Found, after_scan, news, survey
+from bot.orchestrator.sync.survey import Found, await_app, news, survey, taken_over
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
 from bot.state.model import State
@@ -59,6 +59,8 @@ class SurveyWorker:
             try:
                 complete = self._refusals < REFUSALS
                 found = await survey(lambda: context.state, context.send, complete=complete)
+                if not context.as_user:
+                    await_app(found, context.state)
             except Outage as outage:
                 self._refusals += isinstance(outage, NotOffered)
                 again, failures = context.put_off(SURVEY, str(outage), failures), failures + 1
@@ -100,13 +102,15 @@ class SurveyWorker:
         """Request a survey if an installation was suspended or unsuspended, since no webhooks came meanwhile.
 
         Also if its account was renamed: then all its repositories have other names. And for a webhook from a
-        repository that left: it may have returned.
+        repository that left: it may have returned. And if the policy may select other repositories now.
         """
         suspended = (
             isinstance(inbound, InstallationChanged)
             and inbound.change is InstallationChange.CHANGED
         )
-        if suspended or self._renamed(inbound) or has_left(inbound, self._context.state):
+        state = self._context.state
+        moved = has_left(inbound, state) or reselects(inbound, state)
+        if suspended or moved or self._renamed(inbound):
             self._want()
 
     def refused(self, installation: InstallationId) -> None:
@@ -159,7 +163,9 @@ class SurveyWorker:
         at = f"{SURVEY}:{context.term}:{context.now}"
         pieces = {f"{at}:{number}": one for number, one in enumerate(self._pieces(found))}
         await context.scheduler.together([self._piece(cause, one) for cause, one in pieces.items()])
-        for number, one in enumerate(after_scan(context.state), len(pieces)):
+        for number, one in enumerate(
+            taken_over(context.state, as_user=context.as_user), len(pieces)
+        ):
             await self._piece(f"{at}:{number}", one)
         self._deciding, context.surveyed = False, True
         if not self._wanted:
