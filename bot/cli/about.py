@@ -10,7 +10,7 @@ from bot import __version__
 from bot.cli.index import COMPLETING, ENTRIES, starting
 from bot.cli.terminal import json_option
 from bot.errors import UserMistake
-from bot.system.shell import program_name
+from bot.system.terminal import program_name
 
 
 @click.command("help")

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
-from bot.system.shell import program_name
+from bot.system.terminal import program_name
 
 TOOL, COMMENT, ABOUT = "agents.work", "plans.comment_commands", "about"
 """The modules of the tools of agents, of what is also a command in comments, and of help."""

@@ -15,7 +15,7 @@ import click
 from bot import __version__
 from bot.cli.index import ABOUT, COMMENT, COMPLETING, ENTRIES, EVERYDAY, GROUPS, LOST_ITEM, TOOL
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
-from bot.system.shell import is_closed_pipe, prepare_streams, program_name, renamed
+from bot.system.terminal import is_closed_pipe, prepare_streams, program_name, renamed
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem

@@ -12,7 +12,7 @@ from bot.config.programs import refuse_tracked
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured
 from bot.system.private_files import how_to_be_owner, how_to_give, how_to_hide, is_exposed, is_own
-from bot.system.shell import WINDOWS
+from bot.system.terminal import WINDOWS
 
 _HEAD = """\
 # Settings of ecos, which reads them from this file in its data folder. What the environment sets comes first.

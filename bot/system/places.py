@@ -5,7 +5,7 @@ import shutil
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.system.shell import WINDOWS
+from bot.system.terminal import WINDOWS
 
 SYSTEM_VARIABLES = ("SYSTEMROOT", "WINDIR", "PATHEXT", "PROCESSOR_ARCHITECTURE") if WINDOWS else ()
 """What programs need of the environment to start, and to use the network."""

@@ -9,7 +9,7 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from bot.system.shell import join, quote
+from bot.system.terminal import join, quote
 
 if sys.platform == "win32":
     from bot.system import windows

@@ -15,7 +15,7 @@ import pytest
 from bot.config.folder import settings_in
 from bot.config.saved import read_saved
 from bot.errors import Misconfigured
-from bot.system import shell
+from bot.system import terminal
 from bot.system.child_process import ChildProcess
 from bot.system.event_loop import new_event_loop
 from bot.system.files import replace_file
@@ -108,7 +108,7 @@ def test_settings_that_others_may_read_are_refused(tmp_path: Path) -> None:
     assert (is_own(path), is_exposed(path), path.read_bytes()) == (True, False, b"A=1\n")
 
     expose(path)
-    with pytest.raises(Misconfigured, match="icacls" if shell.WINDOWS else "chmod 600"):
+    with pytest.raises(Misconfigured, match="icacls" if terminal.WINDOWS else "chmod 600"):
         read_saved(tmp_path)
 
     make_private(path)
@@ -141,7 +141,7 @@ def test_a_file_is_replaced_though_somebody_is_reading_it(tmp_path: Path) -> Non
 def test_a_program_in_the_current_folder_hides_none_on_the_path(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    name = "git.exe" if shell.WINDOWS else "git"
+    name = "git.exe" if terminal.WINDOWS else "git"
     for folder in ("checkout", "programs"):
         (tmp_path / folder).mkdir()
         (tmp_path / folder / name).touch(0o755)
@@ -163,7 +163,7 @@ def test_a_program_in_the_current_folder_hides_none_on_the_path(
 def test_a_printed_command_starts_this_program_whatever_the_path_has(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, windows: bool, line: str
 ) -> None:
-    monkeypatch.setattr(shell, "WINDOWS", windows)
+    monkeypatch.setattr(terminal, "WINDOWS", windows)
     monkeypatch.setattr(sys, "argv", [started := str(tmp_path / "my tools" / "ecos-bot")])
 
-    assert shell.command_line("serve", ECOS_DATA_DIR="Zoé's $x") == line.format(started)
+    assert terminal.command_line("serve", ECOS_DATA_DIR="Zoé's $x") == line.format(started)

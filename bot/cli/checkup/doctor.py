@@ -34,7 +34,7 @@ from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
 from bot.state.backlog import WaitKind
 from bot.state.model import State
 from bot.system.clock import wall_clock
-from bot.system.shell import renamed
+from bot.system.terminal import renamed
 from bot.vocabulary import Duration
 
 _NEED_A_START = ("ledger", "replica", "service", "waits")

@@ -28,7 +28,7 @@ from bot.config.user_token import SIGN_IN
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.record.policy import Selection, selects
-from bot.system.shell import program_name, this_program
+from bot.system.terminal import program_name, this_program
 from bot.vocabulary import IssueRef
 
 POLICY = "ECOS_ECOSYSTEM"

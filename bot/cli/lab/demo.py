@@ -34,8 +34,8 @@ from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
-from bot.system.shell import WINDOWS, command_line
 from bot.system.signals import stop_event
+from bot.system.terminal import WINDOWS, command_line
 
 Result = TypeVar("Result")
 

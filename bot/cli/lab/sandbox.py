@@ -32,8 +32,8 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
-from bot.system.shell import WINDOWS, command_line
 from bot.system.signals import stop_event
+from bot.system.terminal import WINDOWS, command_line
 from bot.vocabulary import Permission
 
 PORT = 8030

@@ -32,7 +32,7 @@ from bot.config.saved import read_saved
 from bot.config.settings import Settings, read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.system.shell import command_line, unsetting
+from bot.system.terminal import command_line, unsetting
 
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)

@@ -37,7 +37,7 @@ from bot.config.settings import read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
-from bot.system.shell import WINDOWS
+from bot.system.terminal import WINDOWS
 
 if TYPE_CHECKING:
     from bot.cli.orchestrate.simulated import Simulated

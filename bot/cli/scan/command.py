@@ -34,7 +34,7 @@ from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
-from bot.system.shell import renamed
+from bot.system.terminal import renamed
 from bot.vocabulary import IssueId
 
 

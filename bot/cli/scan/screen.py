@@ -11,7 +11,7 @@ from bot.cli.output.formatting import counted, one_line, show, visible
 from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console, print_table
 from bot.cli.scan.report import Data
-from bot.system.shell import program_name
+from bot.system.terminal import program_name
 
 Row = tuple[str | Text, ...]
 PLANS, BLOCKED, READY = 12, 3, 5

@@ -11,7 +11,7 @@ from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
-from bot.system.shell import command_line, quote, setting, this_program
+from bot.system.terminal import command_line, quote, setting, this_program
 from bot.vocabulary import IssueId, ItemKind, RepoName
 
 _LAST = re.compile(r"(?:([\w-]+)/)?([\w.-]+)#([0-9]+)$")

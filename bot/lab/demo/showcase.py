@@ -12,7 +12,7 @@ from bot.lab.sandbox.stage import newest_of_the_app
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.record.comment import anchor
-from bot.system.shell import this_program
+from bot.system.terminal import this_program
 
 PLAN = Stop(
     "plan",
