@@ -28,10 +28,11 @@ from bot.config.user_token import SIGN_IN
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.record.policy import Selection, selects
+from bot.system.terminal import program_name, this_program
 from bot.vocabulary import IssueRef
 
 POLICY = "ECOS_ECOSYSTEM"
-START = "ecos serve --poll"
+START = "serve --poll"
 Answer = TypeVar("Answer")
 
 
@@ -232,7 +233,7 @@ def _result(answers: Answers, session: Session, plans: Plans, writes: Preview) -
         "master_issues": answers.masters,
         "adopted": answers.adopted,
         "preview": writes,
-        "next": [START],
+        "next": [f"{program_name()} {START}"],
     }
 
 
@@ -242,6 +243,6 @@ def _next(
     yield f"Wrote {file}. Nothing is on GitHub yet."
     yield from (f"At the next start, {warning}." for warning in warnings)
     where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
-    yield f"Start ecos {where}: `{START}`"
+    yield f"Start ecos {where}: `{this_program()} {START}`"
     if not answers.adopted:
-        yield "To adopt it later, run `ecos adopt` while it runs."
+        yield f"To adopt it later, run `{this_program()} adopt` while it runs."

@@ -16,6 +16,7 @@ from bot.config.settings import Settings
 from bot.config.variables import GITHUB_API
 from bot.errors import Misconfigured
 from bot.record.policy import Policy, Selection
+from bot.system.files import replace_file
 from bot.system.private_files import write_private
 from bot.vocabulary import IssueRef
 
@@ -113,7 +114,7 @@ def write(file: Path, answers: Answers, settings: Settings) -> None:
     try:
         with fresh.open("x", encoding="utf-8") as opened:
             opened.write(answers.text())
-        fresh.replace(file)
+        replace_file(fresh, file)
         write_private(settings_in(folder), renewed_text(folder, saved))
     except OSError as error:
         raise Misconfigured(

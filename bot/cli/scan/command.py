@@ -34,6 +34,7 @@ from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
+from bot.system.terminal import renamed
 from bot.vocabulary import IssueId
 
 
@@ -94,7 +95,7 @@ def _show(session: Session, found: Opened, folder: Path) -> None:
         show_note(note, err=as_json)
     if not as_json:
         saved = session.settings.data_dir == folder
-        show_note((NEXT if saved else NOT_SAVED).format(folder), err=False)
+        show_note(renamed(NEXT if saved else NOT_SAVED).format(folder), err=False)
 
 
 def _notes(data: Data, session: Session) -> list[str]:
