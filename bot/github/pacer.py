@@ -181,10 +181,10 @@ class Pacer:
             account.strikes = 0
         if until is not None:
             account.blocked_until = Instant(max(account.blocked_until, until))
-        account.background_from = (
-            nearly_used_up(outcome, KEPT_SHARE, now) or account.background_from
-        )
         if outcome.headers.get("x-ratelimit-resource", "core") == "core":
+            account.background_from = (
+                nearly_used_up(outcome, KEPT_SHARE, now) or account.background_from
+            )
             account.requests = primary(outcome, now) or account.requests
 
     def allowances(self, now: Instant) -> Iterator[Allowance]:

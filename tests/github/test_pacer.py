@@ -179,6 +179,15 @@ def test_when_little_is_left_of_the_hour_background_calls_wait_for_the_next() ->
         assert pacer.ready_at(READ, T) == T
 
 
+def test_few_points_left_for_graphql_hold_no_call() -> None:
+    """They are counted apart, and a user's `gh` spends them."""
+    pacer = Pacer()
+    headers = {"x-ratelimit-limit": "5000", "x-ratelimit-remaining": "999"}
+    headers |= {"x-ratelimit-reset": str(T // 1000 + 90), "x-ratelimit-resource": "graphql"}
+    pacer.note(Call(ONE, "POST", "/graphql"), Answer(200, headers), T)
+    assert pacer.ready_at(READ, T, background=True) == T
+
+
 def test_an_unexplained_limit_blocks_longer_each_time_and_a_success_forgives() -> None:
     pacer, now = Pacer(), T
     secondary = Answer(403, body={"message": "You have exceeded a secondary rate limit."})
