@@ -163,7 +163,7 @@ class ClaimWatcher(FeatureWorker):
             if wake is not None and wake <= now:
                 if not context.has_read(Instant(0) if claim.holder.agent else wake, item.repo):
                     due, now = ClaimDue(item, may_expire=False), Instant(wake - 1)
-                elif claim.stage is Stage.CLAIMED and now - wake > LATE:
+                elif claim.stage is Stage.CLAIMED and now - max(wake, claim.extended_at) > LATE:
                     return ClaimInterrupted(item, ((wake, now),))
         return due if changes(due, state, now) else None
 

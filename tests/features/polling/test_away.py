@@ -227,6 +227,16 @@ def test_no_claim_ends_in_a_repository_whose_polls_fail(laptop: Laptop) -> None:
     assert (laptop.status(CHORE), laptop.status("FLUENCE#20")) == ("claimed ada", "free")
 
 
+def test_a_claim_that_was_overdue_before_a_sleep_still_ends(laptop: Laptop) -> None:
+    laptop.call("ada", Claim(CHORE, "10m"))
+    with failing(Answer(500), "/WAZAA/issues", "GET"):
+        laptop.wait(20 * MINUTE)
+    laptop.sleep(HOUR)
+    laptop.wait(20 * MINUTE)
+
+    assert laptop.status(CHORE) == "free"
+
+
 def test_an_app_without_a_webhook_needs_no_events(laptop: Laptop) -> None:
     store = laptop.world.store
     laptop.world.store = replace(store, app=replace(store.app, events=()))
