@@ -68,13 +68,17 @@ class DigestWriter(FeatureWorker):
         changed = context.watch(DIGESTS.of)
         while True:
             waiting = {one.item for one in context.inbounds.values() if isinstance(one, DigestDue)}
-            planned = DIGESTS.of(context.state).items()
-            first = min(((due, item) for item, due in planned if item not in waiting), default=None)
-            at = Instant(max(first[0], context.since + CATCHING_UP)) if first else None
-            if not (first and at and at <= context.now):
+            digests = DIGESTS.of(context.state).items()
+            planned = [(due, item) for item, due in digests if item not in waiting]
+            at = Instant(max(min(planned)[0], context.since + CATCHING_UP)) if planned else None
+            if at is None or at > context.now:
                 await changed.wait(at)
-            elif context.has_read(first[0], first[1].repo):
-                await self._propose(*first)
+            elif ready := [
+                (due, item)
+                for due, item in planned
+                if due <= context.now and context.has_read(due, item.repo)
+            ]:
+                await self._propose(*min(ready))
             else:
                 await changed.wait(context.next_poll())
 

@@ -273,3 +273,15 @@ def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:
     assert digests() == 0
     laptop.wait(15 * MINUTE)
     assert digests() == 1
+
+
+def test_a_repository_whose_polls_fail_holds_only_its_own_digest(laptop: Laptop) -> None:
+    for where in (PLAN, "FLUENCE#20"):
+        laptop.say("anna", where, "/ecos digest")
+        laptop.wait(ROUND)
+    laptop.sleep(8 * DAY)
+    with failing(Answer(500), "/WAZAA/issues", "GET"):
+        laptop.wait(20 * MINUTE)
+
+    inbounds = (entry.inbound for entry in laptop.payloads() if isinstance(entry, Received))
+    assert [due.item for due in inbounds if isinstance(due, DigestDue)] == [laptop.id("FLUENCE#20")]
