@@ -16,7 +16,7 @@ from bot.record.inbound import (
     RepositoryChanged,
 )
 from bot.record.policy import Candidate, Policy, Selection, selects
-from bot.state.imports import TOKENS
+from bot.state.imports import is_of_token
 from bot.state.model import State
 from bot.vocabulary import DeliveryId, InstallationId
 
@@ -35,7 +35,7 @@ def selection_for(policy: Policy, installation: InstallationId | None) -> Select
     """``None``: every repository. Without ``select`` an App has those that it is installed in, and a user's token,
     which reaches all, gets the defaults.
     """
-    if policy.selection is None and installation is not None and installation >= TOKENS:
+    if policy.selection is None and installation is not None and is_of_token(installation):
         return Selection()
     return policy.selection
 
