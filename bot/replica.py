@@ -161,7 +161,8 @@ class Replica:
         """How far polling is, as JSON. ``app``: the App's name, once GitHub has said it."""
         contact, known = self.contact, self.state.repositories
         polled, app = contact.polled(), self._around.app or self.state.app
-        failing = (repo for repo in polled if repo in contact.failing and not contact.offline)
+        served = {repo for repo, home in known.items() if home.installation}
+        failing = () if contact.offline else sorted(served & contact.failing.keys())
         return {
             "app": app and app.slug,
             "repositories": len(polled),

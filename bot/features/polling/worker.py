@@ -26,12 +26,14 @@ from bot.orchestrator.runtime.limits import MOST_DOUBLINGS, Polling
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.import_piece import Import, Job
+from bot.orchestrator.sync.survey import is_same
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
 from bot.record.policy import selects
 from bot.state.imports import SCANS
+from bot.state.model import Repository, State
 from bot.state.pending import is_ahead
-from bot.vocabulary import HOUR, Duration, Instant, RepoId
+from bot.vocabulary import HOUR, Duration, InstallationId, Instant, RepoId
 
 BEGAN, MARK = f"{PREFIX}began", f"{PREFIX}complete"
 """The keys of the entries that say when polling first started, and up to when all changes are in the log."""
@@ -45,15 +47,15 @@ COMPARING = 150
 
 @dataclass(slots=True)
 class _Served:
-    """``listed``: as GitHub last listed it. ``wake`` is set when it may be due earlier than it was.
+    """``listed``: as in GitHub's last list, if it was there. ``wake`` is set when it may be due earlier than it was.
 
     ``again``: when to ask after a failure. ``compared``: when each comparison was last made.
     """
 
     poll: RepositoryPoll
     wake: Signal
-    listed: PushedRepository
     turns: schedule.Turns
+    listed: PushedRepository | None = None
     again: Instant = Instant(0)
     pages: comparing.Pages = field(default_factory=dict)
     compared: dict[str, Instant] = field(default_factory=dict)
@@ -121,7 +123,9 @@ class Poller(FeatureWorker):
             await context.scheduler.sleep_until(Instant(context.now + pace.wait))
         else:  # `ecos doctor` sees by it how ecos last ran
             await context.propose(Reconciled(context.state.reconciled), MARK)
-        context.contact.check, context.contact.polled = self._doubt, self._polled
+        for repo in sorted(self._in_state()):
+            self._add(repo, self._since)
+        context.contact.check, context.contact.polled = self._doubt, self._polled_at
         context.watch(lambda state: state.repositories, self._check)
         context.scheduler.start(self._compare("relations", pace.relations, self._relations))
         context.scheduler.start(self._compare("deletions", pace.deletions, self._deletions))
@@ -131,23 +135,28 @@ class Poller(FeatureWorker):
         context, listed = self._context, dict[RepoId, PushedRepository]()
         call, read = reader.installations_call(), reader.read_installations
         installations = of_the_ecosystem(await listing.whole(self.send, call, read), context.state)
+        first, missing = self._listing is None, self._in_state()
         for installation in installations:
             call = reader.installation_repositories_call(installation.id)
             try:
                 reached = await listing.whole(self.send, call, _repositories)
-            except NotOffered:
-                continue  # the survey reports that
+            except NotOffered:  # the survey reports that
+                missing = {repo: at for repo, at in missing.items() if at != installation.id}
+                continue
             selection = selection_for(context.state.policy, installation.id)
             listed |= {r.id: r for r in reached if selects(selection, r.candidate())}
         summary = installations, {repo: r.snapshot() for repo, r in listed.items()}
-        if self._listing not in (None, summary) or (self._listing is None and self._lacks(listed)):
+        differs = missing.keys() - listed.keys() or not all(map(self._is_known, listed.values()))
+        # not right after a change of the state, which the list may lag behind
+        regular = context.now >= self._listed_at + self._pace.repositories
+        if self._listing not in (None, summary) or (differs and regular and context.surveyed):
             context.survey_wanted()
         self._listing, paused = summary, not self._may_ask()
         context.github_answered()
         self._listed_at = context.now
         if paused:
             self._fall_behind()
-        await self._serve(listed)
+        await self._serve(listed, first=first)
         self._plan(wake=paused)
 
     def _fall_behind(self) -> None:
@@ -158,18 +167,19 @@ class Poller(FeatureWorker):
 
     def _catch_up(self) -> None:
         context = self._context
-        if context.now < context.behind_until and all(
-            served.poll.polled >= self._resumed or served.again > context.now
-            for repo, served in self._served.items()
-            if self._is_polled(repo)
-        ):
+        if context.now < context.behind_until and context.contact.read_until >= self._resumed:
             context.behind_until = Instant(0)
             context.caught_up()
 
-    def _lacks(self, listed: Iterable[RepoId]) -> bool:
-        """Whether the survey at the start failed, or is out of date."""
-        known = self._context.state.repositories.items()
-        return self._context.surveyed and {*listed} != {r for r, home in known if home.installation}
+    def _in_state(self) -> dict[RepoId, InstallationId]:
+        """The repositories that the state serves."""
+        homes = self._context.state.repositories.items()
+        return {repo: home.installation for repo, home in homes if home.installation}
+
+    def _is_known(self, listed: PushedRepository) -> bool:
+        """Whether the state serves it as it is ``listed``."""
+        home = self._context.state.repositories.get(RepoId(listed.id))
+        return bool(home and home.installation and is_same(home.snapshot, listed.snapshot()))
 
     def _lose(self, outage: Outage) -> None:
         self._context.contact.lose(str(outage), self._context.now)
@@ -180,29 +190,38 @@ class Poller(FeatureWorker):
         if self._listed_at and self._context.now >= self._listed_at + self._pace.active:
             self._check.set()
 
-    def _polled(self) -> dict[RepoId, Instant]:
+    def _polled_at(self) -> dict[RepoId, Instant]:
         return {repo: s.poll.polled for repo, s in self._served.items() if self._is_polled(repo)}
 
-    async def _serve(self, listed: dict[RepoId, PushedRepository]) -> None:
-        context, first = self._context, not self._served
-        for repo in self._served.keys() - listed.keys():
-            self._served.pop(repo).wake.set()
+    def _add(self, repo: RepoId, since: Instant) -> _Served:
+        poll = RepositoryPoll(partial(self._work, repo), self._pace, since, self._began)
+        turns = schedule.Turns(self._pace.quiet, self._pace.quiet_others)
+        served = self._served[repo] = _Served(poll, Signal(self._context.scheduler), turns)
+        self._context.scheduler.start(self._keep_polling(repo, served))
+        return served
+
+    async def _serve(self, listed: dict[RepoId, PushedRepository], *, first: bool) -> None:
+        """One that is not listed keeps how far it was read, until the survey has removed it."""
+        context, in_state = self._context, self._in_state()
+        for repo in sorted(self._served.keys() - listed.keys()):
+            if repo in in_state:
+                self._served[repo].listed = None
+                context.contact.failing[repo] = "GitHub does not list it"
+            else:
+                self._served.pop(repo).wake.set()
         for repo, shown in listed.items():
             if (served := self._served.get(repo)) is None:
                 since = self._since if first else Instant(context.now - self._pace.overlap)
-                poll = RepositoryPoll(partial(self._work, repo), self._pace, since, self._began)
-                turns = schedule.Turns(self._pace.quiet, self._pace.quiet_others)
-                served = self._served[repo] = _Served(poll, Signal(context.scheduler), shown, turns)
-                context.scheduler.start(self._keep_polling(repo, served))
+                served = self._add(repo, since)
+                served.listed = shown
             before, served.listed = served.listed, shown
             served.poll.default_branch = shown.default_branch
+            if shown.archived:
+                context.contact.failing.pop(repo, None)
             if shown.pushed_at is not None:
                 served.poll.changed = max(served.poll.changed, instant(shown.pushed_at))
-            if (
-                before.pushed_at != shown.pushed_at
-                and self._is_polled(repo)
-                and not self._pace.beside_webhooks
-            ):
+            pushed = not first if before is None else before.pushed_at != shown.pushed_at
+            if pushed and self._is_polled(repo) and not self._pace.beside_webhooks:
                 await served.poll.log(self._work(repo), [push(shown.default_branch, context.now)])
 
     def _plan(self, *, wake: bool = False) -> None:
@@ -219,12 +238,9 @@ class Poller(FeatureWorker):
     def _is_polled(self, repo: RepoId) -> bool:
         """Not before the state has its name as listed: the former one may be another repository's by now."""
         state, served = self._context.state, self._served.get(repo)
-        known = state.repositories.get(repo)
-        if served is None or known is None or known.installation is None:
+        if served is None or served.listed is None or not self._is_known(served.listed):
             return False
-        shown = served.listed.snapshot()
-        same = (known.snapshot.name, known.snapshot.visibility) == (shown.name, shown.visibility)
-        return same and not shown.archived and not state.suspended(known.installation)
+        return _is_open(state.repositories[repo], state)
 
     def _may_ask(self) -> bool:
         """After a sleep, the repositories are listed first."""
@@ -320,8 +336,12 @@ class Poller(FeatureWorker):
     async def _mark(self) -> None:
         """Log how far all lists are read, so that the next start goes on from there."""
         context = self._context
-        polled = (served.poll for repo, served in self._served.items() if self._is_polled(repo))
-        complete = min((poll.complete for poll in polled), default=Instant(0))
+        polls = (
+            self._served[repo].poll
+            for repo, home in context.state.repositories.items()
+            if repo in self._served and _is_open(home, context.state)
+        )
+        complete = min((poll.complete for poll in polls), default=Instant(0))
         if not self._pace.beside_webhooks and complete >= context.state.reconciled + HOUR:
             await context.propose(Reconciled(complete), MARK)
 
@@ -353,6 +373,12 @@ class Poller(FeatureWorker):
 
     def believes(self, what: str) -> bool:
         return True
+
+
+def _is_open(home: Repository, state: State) -> bool:
+    """Whether it is served, and can change."""
+    served = home.installation is not None and not state.suspended(home.installation)
+    return served and not home.snapshot.archived
 
 
 def _repositories(page: Outcome) -> list[PushedRepository]:

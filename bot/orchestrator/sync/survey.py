@@ -144,7 +144,7 @@ def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
         for repository in found.repositories
         if repository.id not in known
         or known[repository.id].installation != id_
-        or not _same(known[repository.id].snapshot, repository)
+        or not is_same(known[repository.id].snapshot, repository)
     ]
     removed = tuple(
         repo for repo in found.gone if repo in known and known[repo].installation == id_
@@ -203,7 +203,7 @@ def _known(installation: InstallationRead, state: State) -> bool:
     return known.suspended == installation.suspended or installation.at < known.at
 
 
-def _same(known: RepositorySnapshot, seen: RepositorySnapshot) -> bool:
+def is_same(known: RepositorySnapshot, seen: RepositorySnapshot) -> bool:
     """Compares without the enterprise, which lists do not contain."""
     return (
         known.name == seen.name
