@@ -10,6 +10,7 @@ from typing import Any, Generic, TypeVar
 
 import msgspec
 
+from bot.errors import Outage
 from bot.github.objects import Account, Id, Repository, Shape, instant, parse
 from bot.github.port import GRAPHQL, Answer, Call, Outcome
 from bot.github.reader import Issue, parsed, repository_path, spoken
@@ -195,8 +196,21 @@ def read_editors(outcome: Outcome) -> dict[str, Edit | None]:
         case Answer(status=200, body={"data": {"nodes": list(nodes)}}):
             texts = parse(nodes, list[_Edited | None], "editors")
             return {text.id: _edit(text) for text in texts if text is not None}
+        case Answer(status=200, body={"errors": list(errors)}) if any(map(_is_temporary, errors)):
+            raise Outage("GitHub's GraphQL API failed when asked for editors")
         case _:
             return {}
+
+
+def _is_temporary(error: object) -> bool:
+    """A refusal has a type, and a mistake in the query has extensions. A timeout has neither."""
+    match error:
+        case {"type": kind}:
+            return kind in ("RATE_LIMITED", "RATE_LIMIT", "SERVICE_UNAVAILABLE", "INTERNAL")
+        case {"extensions": _}:
+            return False
+        case _:
+            return True
 
 
 def _edit(text: _Edited) -> Edit | None:

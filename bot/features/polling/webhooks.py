@@ -154,9 +154,9 @@ def hooks_of(thread: Thread, window: Window) -> list[Hook]:
 
 
 def rest_of(thread: Thread, hooks: list[Hook], window: Window) -> Iterator[Hook]:
-    """One more payload if ``hooks`` leave a difference. What ecos did itself does not update an item."""
+    """One more payload if ``hooks`` leave a difference. Neither ecos's acts nor listed comments update an item."""
     differs, edit = thread.differs, window.edits.get(thread.item.read.node_id)
-    shown = any(_id(hook.payload.get("sender")) != window.me for hook in hooks)
+    shown = any(_id(hook.payload.get("sender")) != window.me for hook in hooks if not hook.listed)
     marked = any(hook.event in ("issues", "pull_request") for hook in hooks)
     own_edit = edit and _id(edit.by) == window.me and edit.at + SAME_ACT >= thread.read.updated_at
     moved = differs.body or differs.other or (thread.unexplained and not own_edit)
@@ -268,7 +268,9 @@ def _comment(thread: Thread, comment: Written, window: Window) -> Hook:
     edited = edit is not None if comment.node in window.edits else comment.may_be_edited
     event, holder = _EVENTS[comment.kind]
     review = comment.kind is CommentKind.REVIEW
-    at = (edit.at if edit else comment.updated_at) if edited else None
+    # GraphQL may name a later edit than the listed text has: that one is still to be logged
+    times = (edit and edit.at, comment.updated_at) if edited else ()
+    at = min((time for time in times if time), default=None)
     payload = {
         "action": "edited" if edited else "submitted" if review else "created",
         "sender": edit.by if edit else author,

@@ -4,12 +4,13 @@ from unittest.mock import patch
 
 import pytest
 
-from bot.github.port import Answer, Call, Outcome
+from bot.github.port import GRAPHQL, Answer, Call, Outcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.vocabulary import HOUR, Instant
+from bot.vocabulary import DAY, HOUR, Instant
 from tests.features.polling.harness import ROUND, PollingHarness
-from tests.features.polling.test_changes import COMMAND, FLUENCE, USES
+from tests.features.polling.test_away import failing
+from tests.features.polling.test_changes import COMMAND, FLUENCE, USES, WAZAA
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 LIST = "/installation/repositories"
@@ -56,3 +57,40 @@ def test_a_repository_is_polled_again_after_the_survey_has_read_its_old_name() -
         harness.say("anna", "FLOW#20", "/ecos help")
         harness.catch_up().catch_up()
     assert len(harness.said("FLOW#20")) == 1
+
+
+def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
+    harness, send = PollingHarness(), Port.send
+    comment = harness.say("anna", CHORE, "Hello")
+    harness.catch_up().edit("anna", comment, "Hello again")
+    harness.sleep(2_000)
+    edits = [acts.EditComment("anna", comment, "Part of #29")]
+
+    def editing(port: Port, call: Call, now: Instant) -> Outcome:
+        if call.path == GRAPHQL and edits:
+            harness.act(edits.pop())
+        return send(port, call, now)
+
+    with patch.object(Port, "send", editing):
+        assert harness.catch_up().links() == {(CHORE, "part-of", PLAN)}
+
+
+@pytest.mark.parametrize(
+    "error", [{"message": "Something went wrong"}, {"type": "RATE_LIMITED", "message": "Later"}]
+)
+def test_a_bots_edit_is_not_the_authors_while_graphql_fails(error: dict[str, str]) -> None:
+    harness = PollingHarness()
+    comment = harness.say("anna", CHORE, "Hello")
+    harness.catch_up().edit("renobot", comment, "Part of #29")
+    with failing(Answer(200, body={"data": None, "errors": [error]}), GRAPHQL):
+        harness.wait(ROUND)
+    assert harness.catch_up().catch_up().links() == set()
+
+
+def test_a_new_title_is_found_beside_a_comment_that_is_too_old_for_commands() -> None:
+    harness = PollingHarness()
+    harness.act(acts.EditIssue("anna", WAZAA, 31, title="Renamed"))
+    harness.say("anna", CHORE, "That is better")
+    harness.sleep(2 * DAY)
+    title = harness.catch_up().state.items[harness.id(CHORE)].title
+    assert harness.words[title] == "Renamed"
