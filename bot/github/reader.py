@@ -212,7 +212,7 @@ def installations_call() -> Call:
 
 def read_installations(outcome: Outcome) -> tuple[InstallationRead, ...]:
     """One page; see :func:`next_page`."""
-    return tuple(map(_installation, parsed(outcome, list[Installation], "installations")))
+    return tuple(map(_installation, parsed(outcome, list[Installation], "the accounts to serve")))
 
 
 def installation_repositories_call(installation: InstallationId) -> Call:

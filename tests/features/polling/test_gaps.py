@@ -87,6 +87,13 @@ def test_a_bots_edit_is_not_the_authors_while_graphql_fails(error: dict[str, str
     assert harness.catch_up().catch_up().links() == set()
 
 
+def test_an_outage_names_nothing_that_only_an_app_has() -> None:
+    harness = PollingHarness("anna")
+    with failing():
+        (warning,) = harness.wait(ROUND).warnings
+    assert "when asked for the accounts to serve" in warning
+
+
 def test_a_new_title_is_found_beside_a_comment_that_is_too_old_for_commands() -> None:
     harness = PollingHarness()
     harness.act(acts.EditIssue("anna", WAZAA, 31, title="Renamed"))
