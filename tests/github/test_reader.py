@@ -38,6 +38,7 @@ from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Origin
 from bot.record.listed import Relatives
+from bot.record.policy import Selection
 from bot.vocabulary import (
     InstallationId,
     Instant,
@@ -116,6 +117,12 @@ CALLS = {
     "/installation/repositories": installation_repositories_call(HERE),
     "/repos/acme/WAZAA/installation": repository_installation_call(WAZAA),
 }
+
+
+def selected(outcome: Outcome) -> bool:
+    return reader.read_selected(outcome, Selection())
+
+
 READERS = [
     permission,
     read_item,
@@ -127,6 +134,7 @@ READERS = [
     read_repositories,
     read_installation,
     reader.read_collaborators,
+    selected,
     comment.read_shown,
 ]
 
@@ -345,6 +353,8 @@ def test_whom_we_may_not_ask_shows_no_item_and_of_all_else_nothing_is_known(read
     shut = NoToken(HERE, "no token: GitHub answered 403")
     if read in (read_item, read_comment, comment.read_shown, read_repository, read_installation):
         assert read(shut) is None
+    elif read is selected:
+        assert not read(shut)
     else:
         with pytest.raises(Outage):
             read(shut)
