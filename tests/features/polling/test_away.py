@@ -227,6 +227,16 @@ def test_no_claim_ends_in_a_repository_whose_polls_fail(laptop: Laptop) -> None:
     assert (laptop.status(CHORE), laptop.status("FLUENCE#20")) == ("claimed ada", "free")
 
 
+def test_a_claim_that_was_overdue_before_a_sleep_still_ends(laptop: Laptop) -> None:
+    laptop.call("ada", Claim(CHORE, "10m"))
+    with failing(Answer(500), "/WAZAA/issues", "GET"):
+        laptop.wait(20 * MINUTE)
+    laptop.sleep(HOUR)
+    laptop.wait(20 * MINUTE)
+
+    assert laptop.status(CHORE) == "free"
+
+
 def test_an_app_without_a_webhook_needs_no_events(laptop: Laptop) -> None:
     store = laptop.world.store
     laptop.world.store = replace(store, app=replace(store.app, events=()))
@@ -263,3 +273,15 @@ def test_the_digest_waits_for_the_end_of_an_outage(laptop: Laptop) -> None:
     assert digests() == 0
     laptop.wait(15 * MINUTE)
     assert digests() == 1
+
+
+def test_a_repository_whose_polls_fail_holds_only_its_own_digest(laptop: Laptop) -> None:
+    for where in (PLAN, "FLUENCE#20"):
+        laptop.say("anna", where, "/ecos digest")
+        laptop.wait(ROUND)
+    laptop.sleep(8 * DAY)
+    with failing(Answer(500), "/WAZAA/issues", "GET"):
+        laptop.wait(20 * MINUTE)
+
+    inbounds = (entry.inbound for entry in laptop.payloads() if isinstance(entry, Received))
+    assert [due.item for due in inbounds if isinstance(due, DigestDue)] == [laptop.id("FLUENCE#20")]

@@ -1,0 +1,103 @@
+"""GitHub's answers lag, fail or disagree with each other. No change is lost by that."""
+
+from unittest.mock import patch
+
+import pytest
+
+from bot.github.port import GRAPHQL, Answer, Call, Outcome
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.direct import Port
+from bot.vocabulary import DAY, HOUR, Instant
+from tests.features.polling.harness import ROUND, PollingHarness
+from tests.features.polling.test_away import failing
+from tests.features.polling.test_changes import COMMAND, FLUENCE, USES, WAZAA
+
+PLAN, CHORE = "WAZAA#29", "WAZAA#31"
+LIST = "/installation/repositories"
+
+
+@pytest.mark.parametrize("stopped", [False, True])
+def test_a_command_runs_that_was_written_while_the_repositories_were_not_listed(
+    stopped: bool,
+) -> None:
+    """As when an organization takes requests only from its own network."""
+    harness, send = PollingHarness(), Port.send
+    refused = harness.state.repositories[harness.id(PLAN).repo].installation
+
+    def outside(port: Port, call: Call, now: Instant) -> Outcome:
+        return Answer(403) if call.installation == refused else send(port, call, now)
+
+    harness.say("anna", PLAN, COMMAND)
+    with patch.object(Port, "send", outside):
+        harness.sleep(2 * HOUR)
+        harness.wait(35 * 60_000)
+        if stopped:
+            harness.die()
+            harness.wait(ROUND)
+    assert harness.catch_up().catch_up().links() == {USES}
+
+
+def test_a_repository_is_polled_again_after_the_survey_has_read_its_old_name() -> None:
+    harness, send = PollingHarness(), Port.send
+    old: dict[Call, Outcome] = {}
+    asked = 0
+
+    def lagging(port: Port, call: Call, now: Instant) -> Outcome:
+        nonlocal asked
+        outcome = send(port, call, now)
+        if call.path != LIST:
+            return outcome
+        before = old.setdefault(call, outcome)
+        renamed = "FLOW" in repr(outcome)
+        asked += renamed
+        return before if renamed and asked == 2 else outcome
+
+    with patch.object(Port, "send", lagging):
+        harness.catch_up().act(acts.RenameRepository("anna", FLUENCE, "FLOW"))
+        harness.say("anna", "FLOW#20", "/ecos help")
+        harness.catch_up().catch_up()
+    assert len(harness.said("FLOW#20")) == 1
+
+
+def test_a_comment_that_is_edited_again_during_a_poll_is_read_again() -> None:
+    harness, send = PollingHarness(), Port.send
+    comment = harness.say("anna", CHORE, "Hello")
+    harness.catch_up().edit("anna", comment, "Hello again")
+    harness.sleep(2_000)
+    edits = [acts.EditComment("anna", comment, "Part of #29")]
+
+    def editing(port: Port, call: Call, now: Instant) -> Outcome:
+        if call.path == GRAPHQL and edits:
+            harness.act(edits.pop())
+        return send(port, call, now)
+
+    with patch.object(Port, "send", editing):
+        assert harness.catch_up().links() == {(CHORE, "part-of", PLAN)}
+
+
+@pytest.mark.parametrize(
+    "error", [{"message": "Something went wrong"}, {"type": "RATE_LIMITED", "message": "Later"}]
+)
+def test_a_bots_edit_is_not_the_authors_while_graphql_fails(error: dict[str, str]) -> None:
+    harness = PollingHarness()
+    comment = harness.say("anna", CHORE, "Hello")
+    harness.catch_up().edit("renobot", comment, "Part of #29")
+    with failing(Answer(200, body={"data": None, "errors": [error]}), GRAPHQL):
+        harness.wait(ROUND)
+    assert harness.catch_up().catch_up().links() == set()
+
+
+def test_an_outage_names_nothing_that_only_an_app_has() -> None:
+    harness = PollingHarness("anna")
+    with failing():
+        (warning,) = harness.wait(ROUND).warnings
+    assert "when asked for the accounts to serve" in warning
+
+
+def test_a_new_title_is_found_beside_a_comment_that_is_too_old_for_commands() -> None:
+    harness = PollingHarness()
+    harness.act(acts.EditIssue("anna", WAZAA, 31, title="Renamed"))
+    harness.say("anna", CHORE, "That is better")
+    harness.sleep(2 * DAY)
+    title = harness.catch_up().state.items[harness.id(CHORE)].title
+    assert harness.words[title] == "Renamed"
