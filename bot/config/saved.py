@@ -11,7 +11,14 @@ from bot.config.plain_text import NotText, read_text
 from bot.config.programs import refuse_tracked
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured
-from bot.system.private_files import how_to_be_owner, how_to_give, how_to_hide, is_exposed, is_own
+from bot.system.private_files import (
+    how_to_be_owner,
+    how_to_give,
+    how_to_hide,
+    is_exposed,
+    is_own,
+    was_made_private,
+)
 from bot.system.terminal import WINDOWS
 
 _HEAD = """\
@@ -67,6 +74,7 @@ def _rows(folder: Path) -> list[str]:
     path = settings_in(folder)
     try:
         text, own, exposed = read_text(path), is_own(path), is_exposed(path)
+        foreign = not was_made_private(path)
     except (FileNotFoundError, NotADirectoryError):
         return []
     except NotText as error:
@@ -83,6 +91,10 @@ def _rows(folder: Path) -> list[str]:
     if exposed:
         raise Misconfigured(
             f"{path} can be read by other users: if these are your settings, run `{how_to_hide(path)}`"
+        )
+    if foreign:
+        raise Misconfigured(
+            f"{path} may have come with a download or a checkout: if these are your settings, run `{how_to_hide(path)}`"
         )
     return [row[0] for row in _ROW.finditer(text)]
 

@@ -75,6 +75,9 @@ if sys.platform == "win32":
     def is_exposed(path: Path) -> bool:
         return windows.others_may(windows.READ | windows.WRITE, path)
 
+    def was_made_private(path: Path) -> bool:
+        return not (windows.inherits(path) and windows.inherits(path.parent))
+
     def others_may_write(path: Path) -> bool:
         return windows.others_may(windows.WRITE, path)
 
@@ -101,6 +104,10 @@ else:
     def is_exposed(path: Path) -> bool:
         """Whether other users may read or write it."""
         return bool(path.stat().st_mode & 0o077)
+
+    def was_made_private(path: Path) -> bool:
+        """Whether somebody hid it, or on Windows its folder. There, all that is unpacked in a profile is hidden too."""
+        return not is_exposed(path)
 
     def others_may_write(path: Path) -> bool:
         return bool(path.stat().st_mode & 0o022)

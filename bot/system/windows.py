@@ -102,6 +102,13 @@ def others_may(rights: int, path: Path) -> bool:
     )
 
 
+def inherits(path: Path) -> bool:
+    """Whether it has rights from the folder above."""
+    access = _security_of(path).GetSecurityDescriptorDacl()
+    entries = map(access.GetAce, range(access.GetAceCount())) if access is not None else ()
+    return any(flags & security.INHERITED_ACE for (_, flags), *_ in entries)
+
+
 class Job:
     """A process with all that it starts. They are killed when this process ends, however that happens.
 

@@ -9,6 +9,7 @@ import sys
 from contextlib import closing, suppress
 from pathlib import Path
 from threading import Timer
+from zipfile import ZipFile
 
 import pytest
 
@@ -113,6 +114,16 @@ def test_settings_that_others_may_read_are_refused(tmp_path: Path) -> None:
 
     make_private(path)
     assert read_saved(tmp_path) == {"A": "1"}
+
+
+def test_settings_from_an_archive_are_refused(tmp_path: Path) -> None:
+    """On Windows they have the access list of the private ``tmp_path``."""
+    with ZipFile(tmp_path / "download.zip", "w") as archive:
+        archive.writestr(".ecos/ecos.env", "A=1\n")
+        archive.extractall(tmp_path / "checkout")
+
+    with pytest.raises(Misconfigured, match="if these are your settings"):
+        read_saved(tmp_path / "checkout/.ecos")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
