@@ -18,7 +18,7 @@ from bot.config.group import GroupFile
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.policy import doubts
 from bot.config.settings import Settings, misspelt, read_settings
-from bot.config.user_token import user_auth
+from bot.config.user_token import refuse_redirect, user_auth
 from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.running import Running, running
@@ -73,7 +73,9 @@ def serve(
     if settings.poll and file is not None:
         raise Misconfigured("A group needs webhooks: leave out --poll, and unset ECOS_POLL")
     if not settings.app_id:
-        hide = click.get_current_context().obj.redaction.add
+        terminal = click.get_current_context().obj
+        refuse_redirect(settings, terminal.environment)
+        hide = terminal.redaction.add
         settings = replace(settings, user=user_auth(settings.github_host, environment, hide))
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)

@@ -5,13 +5,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+import click
+
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
 from bot.cli.checkup.registration import Ask, answered, clock, rate
 from bot.cli.client.ledger import opened_ledger
 from bot.cli.client.service import as_whom, has_token, how_far
 from bot.config.given import SECRET
 from bot.config.settings import read_settings
-from bot.config.user_token import user_auth
+from bot.config.user_token import refuse_redirect, user_auth
 from bot.config.values import yes_or_no
 from bot.config.variables import KEY, KEY_PATH, texts_of
 from bot.errors import Misconfigured, Outage
@@ -106,8 +108,9 @@ def _scopes(scopes: str | None) -> Finding:
 def token_to_start(environment: Mapping[str, str]) -> Iterator[Finding]:
     """Whether a start from this terminal would find a token."""
     with suppress(Misconfigured):  # the settings have their own lines
-        host = read_settings(environment, complete=False).github_host
+        settings = read_settings(environment, complete=False)
         try:
-            yield ok("token", f"from {user_auth(host, environment).source}")
+            refuse_redirect(settings, click.get_current_context().obj.environment)
+            yield ok("token", f"from {user_auth(settings.github_host, environment).source}")
         except Misconfigured as error:
             yield wrong("token", str(error))

@@ -14,7 +14,7 @@ from bot.cli.plans.workflow import annotate, pull_of, summarize
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
-from bot.config.user_token import token_for
+from bot.config.user_token import refuse_redirect, token_for
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import Token, given_token
 from bot.github.client import GithubkitClient
@@ -99,8 +99,10 @@ def _settings(environment: Environment) -> Settings:
 def _token(settings: Settings, environment: Environment) -> Token:
     """Without the variable of a workflow, the user's own, as for ``ecos serve --poll``."""
     given = environment.get("GITHUB_TOKEN", "")
-    own = None if given.strip() else token_for(settings.github_host, environment)[0]
-    return own or given_token(given, "GITHUB_TOKEN")
+    if given.strip():
+        return given_token(given, "GITHUB_TOKEN")
+    refuse_redirect(settings, click.get_current_context().obj.environment)
+    return token_for(settings.github_host, environment)[0] or given_token(given, "GITHUB_TOKEN")
 
 
 def _meant(words: str, settings: Settings) -> IssueRef:

@@ -2,6 +2,7 @@
 
 import io
 import json
+import socket
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -16,6 +17,7 @@ from bot.config.saved import with_saved
 from bot.config.settings import read_settings
 from bot.lab.sandbox import acts
 from bot.record.policy import Policy, Selection
+from bot.system.private_files import write_private
 from bot.vocabulary import IssueRef
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, Hub, at
@@ -131,6 +133,22 @@ def test_a_file_of_a_checkout_is_neither_used_nor_replaced(run: Shell, hub: Hub)
     result = run.json(*OCTO, "--replace", "--name", "lib")
     assert "`adopted` lacks octo now" in result["warnings"][0]
     assert (read_policy(FILE).adopted, read_policy(Path("elsewhere")).adopted) == ((), ("octo",))
+
+
+@pytest.mark.parametrize("command", ["serve --poll", "check octo/api#1", "doctor"])
+def test_the_settings_file_cannot_say_where_a_token_of_the_environment_goes(
+    run: Shell, hub: Hub, command: str
+) -> None:
+    SETTINGS.parent.mkdir()
+    with socket.create_server(("127.0.0.1", 0)) as elsewhere:
+        port = elsewhere.getsockname()[1]
+        settings = f"ECOS_GITHUB_API_URL=http://127.0.0.1:{port}\nECOS_POLL=yes\nECOS_PORT={port}\n"
+        write_private(SETTINGS, settings)
+
+        told = run(*command.split(), ECOS_GITHUB_API_URL="")
+
+    assert "no file may say where GH_TOKEN goes" in told.out + told.err
+    assert (bool(told.code), hub.requests) == (True, [])
 
 
 def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub) -> None:

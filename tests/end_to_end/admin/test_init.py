@@ -103,8 +103,7 @@ async def test_from_nothing_to_a_roll_up(tmp_path: Path) -> None:
         assert "Left out: 1 forked" in out
         assert (await anna.get(COMMENTS)).json() == []
 
-        only_the_token = {"GH_TOKEN": variables["GH_TOKEN"], "ECOS_PORT": "0"}
-        async with serving(only_the_token, None, "--poll") as bot:
+        async with serving(variables | {"ECOS_PORT": "0"}, None, "--poll") as bot:
             (roll_up,) = await shown(anna, COMMENTS, "0 of 3 done", bot)
             assert roll_up["user"]["login"] == "anna"
             assert (await anna.get("/repos/anna/api/issues/1/sub_issues")).json() == []
