@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 import click
@@ -11,6 +12,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import counted, show, show_result, wants_json
 from bot.cli.scan.github import RateLimited
 from bot.cli.scan.report import Data, Report
+from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import Reader, problem_of, scan_environment
 from bot.cli.scan.screen import (
     NEXT,
@@ -29,7 +31,7 @@ from bot.config.values import whole_number
 from bot.config.variables import texts_of
 from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
-from bot.record.policy import selects
+from bot.record.policy import Policy, selects
 from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
@@ -55,11 +57,11 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
     environment = scan_environment(terminal)
     settings = read_settings(environment, complete=False)
     port = whole_number(PORT, texts_of(environment)[PORT] or "0", 0, 65_535) if web else 0
-    host, selection = settings.github_host, settings.policy.selection if settings.policy else None
+    host = settings.github_host
     wanted = [target_of(one, host) for one in targets] or [of_checkout(host)]
     reader = Reader.of(terminal, settings)
     with reader.folder() as folder:
-        session = reader.scan(folder, wanted, lambda found: selects(selection, found.candidate))
+        session = reader.scan(folder, wanted, partial(_is_selected, settings.policy))
         problem = problem_of(session)
         if problem and not (session.state.items and _worth_showing(session)):
             raise UserMistake(problem)
@@ -69,6 +71,15 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
                 raise UserMistake(problem)
             if web:
                 _open(found, port, session.plans)
+
+
+def _is_selected(policy: Policy | None, repository: Found) -> bool:
+    """``select`` is about the policy's owners: of another one, all repositories are read."""
+    if policy is None:
+        return True
+    owners = {owner.casefold() for owner in policy.owners}
+    is_other = bool(owners) and repository.snapshot.name.owner.casefold() not in owners
+    return is_other or selects(policy.selection, repository.candidate)
 
 
 def _worth_showing(session: Session) -> bool:

@@ -151,6 +151,13 @@ def test_the_settings_file_cannot_say_where_a_token_of_the_environment_goes(
     assert (bool(told.code), hub.requests) == (True, [])
 
 
+def test_another_owner_can_be_scanned_afterwards(run: Shell, hub: Hub) -> None:
+    run.json(*OCTO, "--name", "lib")
+
+    assert run.scan("solo")["repositories"] == ["solo/open"]
+    assert run.scan("octo")["repositories"] == ["octo/lib"]
+
+
 def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub) -> None:
     SETTINGS.parent.mkdir()
     SETTINGS.write_text("ECOS_PORT=9000\n", "utf-8")
