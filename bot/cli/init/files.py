@@ -3,6 +3,7 @@
 import os
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -16,7 +17,7 @@ from bot.config.settings import Settings
 from bot.config.variables import GITHUB_API
 from bot.errors import Misconfigured
 from bot.record.policy import Policy, Selection
-from bot.system.files import replace_file
+from bot.system.files import remove_file, replace_file
 from bot.system.private_files import write_private
 from bot.vocabulary import IssueRef
 
@@ -101,7 +102,7 @@ def check_place(file: Path, *, replace: bool) -> None:
 
 
 def write(file: Path, answers: Answers, settings: Settings) -> None:
-    """A link in the place of ``file`` is replaced, not followed. Raises Misconfigured."""
+    """A link in the place of ``file`` is replaced, not followed. A full disk changes nothing. Raises Misconfigured."""
     folder, fresh = settings.data_dir, file.with_name(f"{file.name}.{os.getpid()}.new")
     beside = folder.resolve().parent == file.parent.resolve()  # then the two can move together
     saved = {
@@ -111,11 +112,16 @@ def write(file: Path, answers: Answers, settings: Settings) -> None:
     if settings.github_api_url != GITHUB_API:
         saved["ECOS_GITHUB_API_URL"] = settings.github_api_url
     make_folder(folder)
+    text, renewed = renewed_text(folder, saved), Path(f"{settings_in(folder)}.{os.getpid()}.new")
     try:
-        with fresh.open("x", encoding="utf-8") as opened:
-            opened.write(answers.text())
-        replace_file(fresh, file)
-        write_private(settings_in(folder), renewed_text(folder, saved))
+        with ExitStack() as undo:
+            with fresh.open("x", encoding="utf-8") as opened:
+                undo.callback(remove_file, fresh)
+                opened.write(answers.text())
+            undo.callback(remove_file, renewed)
+            write_private(renewed, text)
+            replace_file(fresh, file)
+            replace_file(renewed, settings_in(folder))
     except OSError as error:
         raise Misconfigured(
             f"{error.filename or file} cannot be written ({error.strerror}): mend this, and run `ecos init --replace`"

@@ -1,5 +1,6 @@
 """``ecos init``: its questions, its files, and what it refuses."""
 
+import errno
 import io
 import json
 import socket
@@ -156,6 +157,22 @@ def test_another_owner_can_be_scanned_afterwards(run: Shell, hub: Hub) -> None:
 
     assert run.scan("solo")["repositories"] == ["solo/open"]
     assert run.scan("octo")["repositories"] == ["octo/lib"]
+
+
+def test_a_full_disk_loses_no_setting(
+    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(path: Path, _: str) -> None:
+        write_private(path, "")
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    SETTINGS.parent.mkdir()
+    write_private(SETTINGS, "ECOS_PORT=9000\n")
+    monkeypatch.setattr("bot.cli.init.files.write_private", full)
+
+    assert "No space left" in run(*OCTO, "--name", "lib").err
+    assert SETTINGS.read_text("utf-8") == "ECOS_PORT=9000\n"
+    assert [*Path().rglob("*.new"), *Path().glob("*.yml")] == []
 
 
 def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub) -> None:
