@@ -22,6 +22,7 @@ TASKS = "## Plan\n\n- [ ] Network protocols: gerivdb/FLUENCE#20\n- [ ] Write the
 def test_the_second_name_is_the_same_program_and_names_itself(user: User) -> None:
     assert user.run("version", name="ecos-bot") == user.run("version")
     assert "ecos-bot status 'api#12'" in user.run("--help", name="ecos-bot")
+    assert "ecos unlink" not in user.run("unlink", "--help", name="ecos-bot")
     assert "`ecos-bot scan OWNER`" in user.run("status", name="ecos-bot", code=2)
     assert "`ecos scan OWNER`" in user.run("status", code=2)
 

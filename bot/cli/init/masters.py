@@ -7,6 +7,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import columns, one_line
 from bot.cli.scan.report import Data, Report
 from bot.errors import UserMistake
+from bot.system.terminal import program_name
 from bot.vocabulary import IssueRef, ItemKind, RepoId
 
 LISTED, PROPOSED = 20, 5
@@ -32,7 +33,7 @@ class Plans:
         ]
         yield from columns(rows) if rows else ()
         if more := len(self.listed[LISTED:]):
-            yield f"     and {more} more: `ecos status` lists all"
+            yield f"     and {more} more: `{program_name()} status` lists all"
 
     def answered(self, answer: str) -> tuple[IssueRef, ...]:
         """An answer may also have places in the list. Raises UserMistake."""

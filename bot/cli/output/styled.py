@@ -1,7 +1,6 @@
 """Colour, tables and links on a terminal. What people wrote is never read as rich's markup."""
 
 import re
-import shlex
 from collections.abc import Sequence
 
 from rich.console import Console
@@ -10,6 +9,7 @@ from rich.text import Text
 from rich.theme import Theme
 
 from bot.cli.output.formatting import one_line, visible
+from bot.system.terminal import join, program_name
 
 _STATUSES = {
     "done": "magenta",
@@ -46,7 +46,7 @@ def print_markdown(text: str) -> None:
 
     unfolded = _FOLDED.sub(lambda found: f"{found[1] or ''}\n", visible(text))
     bare = _INLINE_HTML.sub(lambda found: found["kept"] or "", unfolded)
-    typed = _UNDO_HINT.sub(lambda found: f"`ecos {shlex.join(found[1].split())}`", bare)
+    typed = _UNDO_HINT.sub(lambda found: f"`{join((program_name(), *found[1].split()))}`", bare)
     console().print(Markdown(typed, code_theme="ansi_dark"))
 
 

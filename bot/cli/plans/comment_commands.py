@@ -4,7 +4,6 @@ Commands that act are sent to the running bot. Those that only answer read the l
 """
 
 import re
-import shlex
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -33,6 +32,7 @@ from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.record.observed import Observed
 from bot.system.clock import wall_clock
+from bot.system.terminal import join, program_name
 from bot.vocabulary import Permission, UserId
 
 _ITEMS = {Slot.TARGET, Slot.SOURCE, Slot.ISSUE}
@@ -85,7 +85,7 @@ def _command(row: CommandSpec[Any]) -> click.Command:
         row.name,
         callback=pass_environment(run),
         params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
-        help=f"{row.help()}\n\n\b\necos {usage}",
+        help=f"{row.help()}\n\n\b\n{program_name()} {usage}",
         epilog=f"\b\nExamples:\n{examples}",
         options_metavar="",
         context_settings={"ignore_unknown_options": True},
@@ -99,7 +99,7 @@ def _typed(example: str, slots: Container[Slot]) -> str:
     for slot, place in _PLACES.items():
         if slot in slots and place not in words:
             words += [place, f"{_HERE}#29"]
-    return f"ecos {shlex.join(words)}"
+    return join((program_name(), *words))
 
 
 def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
