@@ -32,7 +32,7 @@ from bot.config.saved import read_saved
 from bot.config.settings import Settings, read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.system.terminal import command_line, unsetting
+from bot.system.terminal import WINDOWS, command_line, unsetting
 
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
@@ -215,7 +215,8 @@ def _listen(port: int) -> socket.socket:
     try:
         return socket.create_server(("127.0.0.1", port))
     except OSError as error:
-        reason = os.strerror(error.errno or 0)  # Python adds the address to the error's own words
+        # Python adds the address to the error's own words, and Windows has no others.
+        reason = error.strerror if WINDOWS else os.strerror(error.errno or 0)
         raise Misconfigured(
             f"--port: cannot listen on port {port} ({reason}): name another one"
         ) from None

@@ -30,6 +30,7 @@ from bot.github.own.port import Attributed
 from bot.orchestrator.say.log_text import when
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
+from bot.system.terminal import WINDOWS
 
 API = "ECOS_GITHUB_API_URL"
 TIMEOUT = 30.0
@@ -77,7 +78,7 @@ class Reader:
         if not is_served_as_user({"ECOS_DATA_DIR": str(self.settings.data_dir)}):
             yield self.settings.data_dir
             return
-        with TemporaryDirectory(prefix="ecos-scan-") as temporary:
+        with TemporaryDirectory(prefix="ecos-scan-", ignore_cleanup_errors=WINDOWS) as temporary:
             yield Path(temporary)
 
     @contextmanager
