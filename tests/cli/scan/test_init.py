@@ -1,7 +1,9 @@
 """``ecos init``: its questions, its files, and what it refuses."""
 
+import errno
 import io
 import json
+import socket
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -16,6 +18,7 @@ from bot.config.saved import with_saved
 from bot.config.settings import read_settings
 from bot.lab.sandbox import acts
 from bot.record.policy import Policy, Selection
+from bot.system.private_files import write_private
 from bot.vocabulary import IssueRef
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, Hub, at
@@ -131,6 +134,45 @@ def test_a_file_of_a_checkout_is_neither_used_nor_replaced(run: Shell, hub: Hub)
     result = run.json(*OCTO, "--replace", "--name", "lib")
     assert "`adopted` lacks octo now" in result["warnings"][0]
     assert (read_policy(FILE).adopted, read_policy(Path("elsewhere")).adopted) == ((), ("octo",))
+
+
+@pytest.mark.parametrize("command", ["serve --poll", "check octo/api#1", "doctor"])
+def test_the_settings_file_cannot_say_where_a_token_of_the_environment_goes(
+    run: Shell, hub: Hub, command: str
+) -> None:
+    SETTINGS.parent.mkdir()
+    with socket.create_server(("127.0.0.1", 0)) as elsewhere:
+        port = elsewhere.getsockname()[1]
+        settings = f"ECOS_GITHUB_API_URL=http://127.0.0.1:{port}\nECOS_POLL=yes\nECOS_PORT={port}\n"
+        write_private(SETTINGS, settings)
+
+        told = run(*command.split(), ECOS_GITHUB_API_URL="")
+
+    assert "no file may say where GH_TOKEN goes" in told.out + told.err
+    assert (bool(told.code), hub.requests) == (True, [])
+
+
+def test_another_owner_can_be_scanned_afterwards(run: Shell, hub: Hub) -> None:
+    run.json(*OCTO, "--name", "lib")
+
+    assert run.scan("solo")["repositories"] == ["solo/open"]
+    assert run.scan("octo")["repositories"] == ["octo/lib"]
+
+
+def test_a_full_disk_loses_no_setting(
+    run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(path: Path, _: str) -> None:
+        write_private(path, "")
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    SETTINGS.parent.mkdir()
+    write_private(SETTINGS, "ECOS_PORT=9000\n")
+    monkeypatch.setattr("bot.cli.init.files.write_private", full)
+
+    assert "No space left" in run(*OCTO, "--name", "lib").err
+    assert SETTINGS.read_text("utf-8") == "ECOS_PORT=9000\n"
+    assert [*Path().rglob("*.new"), *Path().glob("*.yml")] == []
 
 
 def test_other_settings_stay_and_the_file_may_be_elsewhere(run: Shell, hub: Hub) -> None:
