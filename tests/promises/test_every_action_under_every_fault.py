@@ -327,7 +327,7 @@ def a_configuration_check(stage: Stage) -> Task:
     one = pull(stage)
     assert one.branch is not None
     taken: dict[FileKind, tuple[Alias, ...]] = {FileKind.REPOSITORY: ()}
-    plan = ToRead(one.branch.head, Language.ENGLISH, taken, None)
+    plan = ToRead(one.branch.head, Language.ENGLISH, taken, None, None)
     return stage.task(Refresh(one.at, CONFIGURATION_CHECK), plan=plan)
 
 

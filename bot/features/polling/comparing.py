@@ -23,6 +23,7 @@ from bot.record.comment import CommentKind, comment_of
 from bot.record.link import Link
 from bot.vocabulary import FOREVER, CommentId, Instant, IssueId, Relation
 
+FULL_PAGE = 100
 Pages = dict[Call, tuple[str, Call | None]]
 """The call for a page → its ETag, and the call for the next page."""
 _OTHER_END = {
@@ -41,10 +42,12 @@ async def relations(work: Import, pages: Pages) -> None:
         etag, onward = pages.get(call, ("", None))
         outcome = await work.ask(replace(call, etag=etag))
         if not isinstance(outcome, Answer) or outcome.status != NOT_MODIFIED:
-            await Relations(work, _made_by_a_bot).compare(listing.read_items(outcome), FOREVER)
+            items = listing.read_items(outcome)
+            await Relations(work, _made_by_a_bot).compare(items, FOREVER)
             assert isinstance(outcome, Answer), "it was read"
             onward = reader.next_page(first, outcome)
-            pages[call] = outcome.headers.get("etag", ""), onward
+            may_grow = onward is None and len(items) == FULL_PAGE  # an ETag does not cover `Link`
+            pages[call] = "" if may_grow else outcome.headers.get("etag", ""), onward
         call = onward
 
 

@@ -6,11 +6,12 @@ Pure. The text is rendered from the current state, as late as possible, since wh
 from collections.abc import Mapping
 from dataclasses import replace
 
+from bot.github.limits import MINUTE
 from bot.github.writes.task import Task, Tries
 from bot.orchestrator.act.write_kind import Urgency
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.recovery import happened_before
+from bot.orchestrator.runtime.recovery import happened_before, recorded_at
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import (
     Action,
@@ -29,6 +30,8 @@ UPGRADE_PAUSE = 1_000
 """Milliseconds between two checks whether the upgrade of the log has ended, or a scan's rights are known."""
 RIGHTS_TIMEOUT = 2 * HOUR
 """After this, writes go on without a repository whose import fails. GitHub's rate limit may stop one for an hour."""
+RIGHTS_RETRY = 10 * MINUTE
+"""After a start or a sleep, such an import gets this long again."""
 
 
 def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) -> Task | str:
@@ -71,8 +74,12 @@ def rested(action: Action, context: Context) -> Instant:
 
 def _awaits_rights(context: Context) -> bool:
     """Whether links from a scan are yet to be decided again. Until then, what ecos writes would lack them."""
-    due = any(repo in context.state.imports for repo in context.unknown_rights)
-    return due and context.now < context.since + RIGHTS_TIMEOUT
+    imports = context.state.imports
+    due = [imports[repo] for repo in context.unknown_rights if repo in imports]
+    if not due:
+        return False
+    began = recorded_at(context.history, max(due))
+    return context.now < max(began + RIGHTS_TIMEOUT, context.since + RIGHTS_RETRY)
 
 
 def worded(task: Task, context: Context, sessions: Mapping[Message, Contents]) -> Task:

@@ -9,7 +9,7 @@ from bot.errors import Outage
 from bot.github import listing
 from bot.github.comment import comment_call
 from bot.github.objects import GHOST, ItemRead
-from bot.github.port import Outcome
+from bot.github.port import Answer, Outcome
 from bot.github.reader import (
     NotOffered,
     item_call,
@@ -55,6 +55,8 @@ async def look_for(work: Import, item: IssueId) -> ItemRead | None:
     """Fetch a known item. If it is not in its place, log that it was deleted or transferred, and return ``None``."""
     asked = work.ref(item.number)
     outcome = await work.ask(item_call(work.access, asked))
+    if _turned_off(outcome):
+        return None
     found = None if _gone(outcome) else read_item(outcome)
     if found is None:
         if _gone(await work.ask(repository_call(work.access, asked.repo))):
@@ -141,4 +143,13 @@ async def confirm_deleted(work: Import, item: IssueId, comments: Collection[Comm
 
 def _gone(outcome: Outcome) -> bool:
     """Raises Outage when GitHub cannot answer now."""
-    return spoken(outcome, "what may be gone").status in GONE
+    return spoken(outcome, "what may be gone").status in GONE and not _turned_off(outcome)
+
+
+def _turned_off(outcome: Outcome) -> bool:
+    """Whether the repository has its issues off. They come back when it has them on again."""
+    match outcome:
+        case Answer(status=410, body={"message": str(message)}):
+            return "disabled" in message
+        case _:
+            return False

@@ -98,16 +98,20 @@ def test_the_ten_commands_of_the_plan(beside: Beside, tmp_path: Path) -> None:
 
 
 def typed(*pages: str) -> list[str]:
-    """The commands in the blocks of these pages, each once."""
-    blocks = (re.findall(r"(?ms)^```\w*\n(.*?)^```", (ROOT / one).read_text()) for one in pages)
+    """The commands in the console blocks of these pages, each once."""
+    blocks = (re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / one).read_text()) for one in pages)
     lines = [line for page in blocks for block in page for line in block.splitlines()]
     assert all(line.startswith("$ ") for line in lines)
     return [*dict.fromkeys(re.sub(r"\s+# .*", "", line[2:]) for line in lines)]
 
 
 def test_every_command_of_the_readme_and_the_first_page(beside: Beside, tmp_path: Path) -> None:
-    """``make demo`` and ``make test`` are running already, so make only says what they do."""
-    lines = typed("README.md", "docs/try.md")
+    """``make demo`` and ``make test`` are running already, so make only says what they do.
+
+    ``test_init.py`` runs ``init`` and ``serve``.
+    """
+    elsewhere = ("ecos init", "ecos serve --poll")
+    lines = [line for line in typed("README.md", "docs/try.md") if line not in elsewhere]
     for line in (one for one in lines if one.startswith("make ")):
         said = subprocess.check_output([*line.split(), "--dry-run"], cwd=ROOT, text=True)
         assert {"make demo": "bin/ecos demo\n", "make test": "bin/pytest "}[line] in said

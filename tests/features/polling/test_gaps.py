@@ -101,3 +101,21 @@ def test_a_new_title_is_found_beside_a_comment_that_is_too_old_for_commands() ->
     harness.sleep(2 * DAY)
     title = harness.catch_up().state.items[harness.id(CHORE)].title
     assert harness.words[title] == "Renamed"
+
+
+def test_issues_that_are_turned_off_are_not_deleted() -> None:
+    harness, send = PollingHarness(), Port.send
+
+    def turned_off(port: Port, call: Call, now: Instant) -> Outcome:
+        if call.path == "/repos/gerivdb/FLUENCE/issues":
+            return Answer(200, body=[])
+        if call.path == "/repos/gerivdb/FLUENCE/issues/20":
+            return Answer(410, body={"message": "Issues are disabled for this repo"})
+        return send(port, call, now)
+
+    harness.say("anna", PLAN, COMMAND)
+    harness.catch_up()
+    with patch.object(Port, "send", turned_off):
+        harness.say("anna", PLAN, "Hello")
+        harness.wait(2 * ROUND)
+    assert harness.links() == {USES}
