@@ -418,7 +418,7 @@ def test_whenever_the_process_dies_one_comment_stands_anew_and_none_was_edited()
 
     def hidden(harness: ReplicaHarness) -> ReplicaHarness:
         harness.act(acts.ChangeVisibility("anna", RepoName("partner", "Shop"), Visibility.PRIVATE))
-        return harness.flow()  # type: ignore[return-value]
+        return harness.flow()
 
     first, last = len(life(Course()).effects), len(hidden(life(Course())).effects)
     for moment in range(first, last):

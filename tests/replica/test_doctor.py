@@ -15,7 +15,7 @@ def asked(harness: ReplicaHarness, by: str = "anna") -> str:
 
 
 def settled(plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
-    return ReplicaHarness(plan=plan).flow()  # type: ignore[return-value]
+    return ReplicaHarness(plan=plan).flow()
 
 
 def test_where_all_is_given_it_says_so() -> None:

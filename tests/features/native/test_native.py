@@ -29,7 +29,7 @@ WORDS = {PART: "Part of", WAITS: "Depends on"}
 
 
 def settled(course: Course | None = None, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
-    return ReplicaHarness(course, plan).flow()  # type: ignore[return-value]
+    return ReplicaHarness(course, plan).flow()
 
 
 def relate(

@@ -12,7 +12,7 @@ LINK = (CHORE, "depends-on", PLAN)
 
 
 def settled() -> ReplicaHarness:
-    return ReplicaHarness().flow()  # type: ignore[return-value]
+    return ReplicaHarness().flow()
 
 
 def says(harness: ReplicaHarness, by: str, text: str, where: str = CHORE) -> None:
