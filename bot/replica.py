@@ -28,6 +28,7 @@ from bot.orchestrator.verify_decision import Recheck, Send
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
+from bot.record.observed import SCANNER, STAND_IN
 from bot.record.payload import PolicyAdopted, Received, Reconciled, cause_of
 from bot.record.policy import Policy
 from bot.record.text import Place
@@ -164,7 +165,7 @@ class Replica:
         served = {repo for repo, home in known.items() if home.installation}
         failing = () if contact.offline else sorted(served & contact.failing.keys())
         return {
-            "app": app and app.slug,
+            "app": app.slug if app and app.user not in (SCANNER, STAND_IN) else None,
             "repositories": len(polled),
             "read_until": (contact.read_until or None) if self._context.surveyed else None,
             "unreachable": contact.unreachable,

@@ -199,7 +199,7 @@ def _app_id(text: str) -> int:
     if not text:
         raise Misconfigured(
             "ECOS_APP_ID is not set: give the number of the GitHub App; `ecos setup` makes one; "
-            "`ecos serve --poll` needs none"
+            "with your own token, run `ecos init`"
         )
     return whole_number("ECOS_APP_ID", text, 1, LARGEST_ID)
 

@@ -103,8 +103,8 @@ class UserAuth:
         now: Callable[[], Instant],
     ) -> None:
         self.token, self.source, self._read, self._now = token, source, read, now
-        remedy = "run `gh auth login`" if source == "gh" else "replace it, and start ecos again"
-        self.refusal = f"the token from {source} {REFUSED}: {remedy}"
+        remedy = "run `gh auth login`" if source == "gh" else "a new one needs a restart"
+        self.refusal = f"the token from {source} {REFUSED} and may have expired: {remedy}"
         self._read_at = Instant(0)
         self._reading = asyncio.Lock()
 

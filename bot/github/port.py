@@ -10,8 +10,8 @@ GRAPHQL = "/graphql"
 """The path of the GraphQL API. GitHub Enterprise Server has it beside ``/api/v3``, not below."""
 NOT_MODIFIED = "x-ecos-not-modified"
 """Header of an answer from the client's cache, which GitHub confirmed."""
-REFUSED = "is refused and may have expired"
-"""In the reason of an outcome, if GitHub refuses the user's token."""
+REFUSED = "is refused"
+"""In the reason of an outcome, if GitHub or ecos refuses the user's token."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,14 +9,18 @@ from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import Any
 
-from bot.github.port import Answer, Call, GitHub, Outcome
-from bot.github.reader import segment
+from bot.errors import Outage
+from bot.github.listing import whole
+from bot.github.own.attribution import ACCOUNT, SLUG
+from bot.github.own.journal import Journal
+from bot.github.port import REFUSED, Answer, Call, GitHub, NoAnswer, Outcome
+from bot.github.reader import installation_repositories_call, read_repositories, segment
 from bot.record.observed import STAND_IN
+from bot.record.policy import Candidate, Selection, selects
 from bot.state.imports import token_installation
-from bot.vocabulary import InstallationId, UserId
+from bot.state.model import State
+from bot.vocabulary import InstallationId, UserId, Visibility
 
-SLUG = "ecos"
-ACCOUNT = {"id": STAND_IN, "login": f"{SLUG}[bot]", "type": "Bot"}
 _MISSING = Answer(404, body={"message": "Not Found"})
 _INSTALLATION_OF = re.compile(r"(/repos/[^/]+/[^/]+)/installation")
 
@@ -24,11 +28,22 @@ Json = dict[str, Any]
 
 
 class AsUser:
-    """Implements ``GitHub``. ``owners`` returns the logins to serve; if there are none, the user's own is."""
+    """Implements ``GitHub``. ``owners`` returns the logins to serve; if there are none, the user's own is.
 
-    def __init__(self, github: GitHub, owners: Callable[[], Collection[str]]) -> None:
+    A token that would lose repositories is refused: ecos would forget their claims and notes. ``journal`` knows the
+    accounts that were checked for that.
+    """
+
+    def __init__(
+        self,
+        github: GitHub,
+        owners: Callable[[State], Collection[str]],
+        state: Callable[[], State],
+        journal: Journal,
+    ) -> None:
         self._github = github
-        self._owners = owners
+        self._owners, self._state, self._journal = owners, state, journal
+        self._accepted = False
         self._user: Json = {}
         self._accounts: dict[InstallationId, Json] = {}
 
@@ -50,6 +65,10 @@ class AsUser:
             return await self._repositories(call)
         if asked := _INSTALLATION_OF.fullmatch(call.path):
             return await self._installation_of(replace(call, path=asked[1]))
+        if call.writes and not self._accepted:
+            await self._installations()
+            if not self._accepted:
+                return NoAnswer("it is not known that the token may be used", sent=False)
         return await self._github.send(call)
 
     async def _installations(self) -> Outcome:
@@ -57,8 +76,9 @@ class AsUser:
         outcome = await self._github.send(Call(None, "GET", "/user"))
         if (user := _object(outcome)) is None:
             return outcome
+        scopes = outcome.headers.get("x-oauth-scopes") if isinstance(outcome, Answer) else None
         accounts, own = [], str(user.get("login")).casefold()
-        for login in sorted(self._owners() or (own,)):
+        for login in sorted(self._owners(self._state()) or (own,)):
             if login == own:
                 accounts.append(user)
                 continue
@@ -71,7 +91,41 @@ class AsUser:
         if (renamed := token_installation(UserId(user["id"]))) in self._accounts:
             known[renamed] = user
         self._user, self._accounts = user, known
+        try:
+            refusal = await self._refusal(scopes)
+        except Outage as outage:
+            return NoAnswer(str(outage), sent=False)
+        self._accepted = refusal is None
+        if refusal is not None:
+            return NoAnswer(refusal, sent=False)
         return Answer(200, body=[_installation(account) for account in known.values()])
+
+    async def _refusal(self, scopes: str | None) -> str | None:
+        """Why not to use the token, if it is a new account's or lacks the scope for private repositories."""
+        user, state = UserId(self._user["id"]), self._state()
+        new = user not in self._journal.accepted
+        if not new and (scopes is None or "repo" in scopes.replace(",", " ").split()):
+            return None
+        exclude = state.policy.selection.exclude if state.policy.selection else ()
+        lost = {
+            repo: home.snapshot.name
+            for repo, home in state.repositories.items()
+            if home.installation in self._accounts
+            if new or home.snapshot.visibility is not Visibility.PUBLIC
+            if selects(Selection(exclude=exclude), Candidate(home.snapshot.name))
+        }
+        for installation in sorted(self._accounts) if lost else ():
+            call = installation_repositories_call(installation)
+            for reached in await whole(self._repositories, call, read_repositories):
+                lost.pop(reached.id, None)
+        if not lost:
+            self._journal.accept(user)
+            return None
+        more = f" and {len(lost) - 1} more" if len(lost) > 1 else ""
+        return (
+            f"the token of {self.login} {REFUSED}, since it may not push to {min(lost.values())}{more}, and ecos "
+            "would forget their claims and notes: restart with another token, or name them under `select: exclude`"
+        )
 
     async def _repositories(self, call: Call) -> Outcome:
         """Only the lists of the user's own account have the private repositories of a person."""

@@ -127,6 +127,6 @@ def test_a_misspelt_variable_is_no_silent_default(name: str, meant: str) -> None
 
 def test_one_wrong_setting_is_one_line() -> None:
     with pytest.raises(
-        Misconfigured, match=r"\AECOS_APP_ID is not set: give the number [`;\w -]+\Z"
+        Misconfigured, match=r"\AECOS_APP_ID is not set: give the number [`;,\w ]+\Z"
     ):
         read_settings(SOUND | {"ECOS_APP_ID": " "})

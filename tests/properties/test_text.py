@@ -83,7 +83,7 @@ commands: st.SearchStrategy[Command] = st.one_of(
         Why,
         st.none()
         | mentions
-        | st.from_regex(r"\A[A-Za-z0-9][A-Za-z0-9_.:-]{0,20}\Z", fullmatch=True),
+        | st.from_regex(r"\A[A-Za-z0-9]([A-Za-z0-9_.:-]{0,19}[A-Za-z0-9])?\Z", fullmatch=True),
     ),
 )
 

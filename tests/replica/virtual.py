@@ -253,7 +253,7 @@ class Life:
         attribution = Attribution(Authorship(journal, lambda: self.replica.state))
         if journal and harness.course.token:
             sealing = Sealing(self, attribution, journal, self._clock)
-            github = AsUser(sealing, lambda: owners(self.replica.state))
+            github = AsUser(sealing, owners, lambda: self.replica.state, journal)
         return Attributed(github, attribution), attribution
 
     @property

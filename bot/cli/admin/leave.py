@@ -39,11 +39,13 @@ STALLED = 240
 BY_ADOPTION = ("roll-up", "label", "sub-issue", "dependency")
 NOT_REMOVABLE = (
     "GitHub cannot remove checks, events in the timelines of issues, earlier versions of descriptions, and "
-    "notifications. Closed issues stay closed, and labels stay in each repository's list of labels."
+    "notifications. Closed issues stay closed, and labels stay in each repository's list of labels. "
+    "An App cannot remove the reactions that ecos made with your token."
 )
 NEXT = (
-    "ecos no longer writes by itself; `ecos adopt` starts again. It answers commands until you uninstall the App. "
-    "If a ruleset requires the check `ecos / dependencies`, remove it there, or no pull request can be merged."
+    "ecos no longer writes by itself; `ecos adopt` starts again. It answers commands until you stop it, or "
+    "uninstall the App. If a ruleset requires the check `ecos / dependencies`, remove it there, or no pull "
+    "request can be merged."
 )
 
 

@@ -25,6 +25,7 @@ from bot.running import Running, running
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import calm_collector
 from bot.system.signals import stop_event
+from bot.system.terminal import this_program
 
 log = structlog.get_logger()
 
@@ -121,6 +122,10 @@ async def _introduce(bot: Bot) -> None:
     while (polling := bot.polling())["writer"] is None:  # noqa: ASYNC110 nothing signals that
         await asyncio.sleep(0.5)
     click.echo(f"It writes {as_whom(polling)}.")
+    if bot.settings.user is not None and bot.settings.policy is None:
+        click.echo(
+            f"It has no ecosystem.yml here. To choose repositories and plans, stop it and run `{this_program()} init`."
+        )
 
 
 async def _until(stop: asyncio.Event, replica: Running) -> None:

@@ -96,13 +96,12 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
     selection, file = options.selection(), _file(options, terminal, environment)
     reader = Reader.of(terminal, read_settings({**environment, POLICY: ""}, complete=False))
     login = _login(reader, options)
-    targets = _owners(options, reader, login)
 
     def wanted(repository: Found) -> bool:
         return not repository.read_only and selects(selection, repository.candidate)
 
     with reader.folder() as folder:
-        session = reader.scan(folder, targets, wanted)
+        session = _of_owners(options, reader, login, lambda some: reader.scan(folder, some, wanted))
         if problem := problem_of(session):
             raise UserMistake(f"{problem} {file} is not written yet: run `ecos init` again.")
         with reader.opened(folder) as ledger:
@@ -153,25 +152,27 @@ def _login(reader: Reader, options: Options) -> str:
     return login
 
 
-def _owners(options: Options, reader: Reader, login: str) -> list[Target]:
-    """Proposes those of an earlier scan or server, else the user."""
+def _of_owners(
+    options: Options, reader: Reader, login: str, scan: Callable[[list[Target]], Session]
+) -> Session:
+    """Ask whose repositories to ``scan``. Proposes the owners of an earlier scan or server, else the user."""
 
-    def targets(words: Iterable[str]) -> list[Target]:
+    def scanned(words: Iterable[str]) -> Session:
         named = [target_of(word, reader.settings.github_host) for word in words]
         if not named or any(target.repo for target in named):
             raise Misconfigured("Name a user or an organization; --name selects repositories")
-        return [*{target.owner.casefold(): target for target in named}.values()]
+        return scan([*{target.owner.casefold(): target for target in named}.values()])
 
     if options.owner:
-        return targets(options.owner)
+        return scanned(options.owner)
     with opened_or_empty({"ECOS_DATA_DIR": str(reader.settings.data_dir)}) as ledger:
         state = ledger.state
     logins = {account.login.casefold(): account.login for account in state.installations.values()}
     proposed = [logins.get(owner, owner) for owner in sorted(name_lookup.owners(state))] or [login]
     if options.yes:
-        return targets(proposed)
+        return scanned(proposed)
     question = "Whose repositories should ecos serve?"
-    return _ask(question, " ".join(proposed), lambda text: targets(text.replace(",", " ").split()))
+    return _ask(question, " ".join(proposed), lambda text: scanned(text.replace(",", " ").split()))
 
 
 def _logins(session: Session) -> tuple[str, ...]:

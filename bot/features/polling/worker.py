@@ -249,7 +249,8 @@ class Poller(FeatureWorker):
     async def _keep_polling(self, repo: RepoId, served: _Served) -> None:
         context, failures = self._context, 0
         while self._served.get(repo) is served:
-            due = max(served.poll.due(served.turns), served.again)
+            behind = served.poll.polled < self._resumed
+            due = max(Instant(0) if behind else served.poll.due(served.turns), served.again)
             if not (self._may_ask() and self._is_polled(repo)):
                 await served.wake.wait()
             elif context.now < due:

@@ -14,12 +14,13 @@ from bot.github.own.authorship import Authorship, Deed, Text, Writer
 from bot.github.own.deeds import Deeds, edited, split
 from bot.github.own.seal import SIGN, seal_in
 from bot.github.thumbs import Reaction
-from bot.github.user_token import ACCOUNT
 from bot.record.observed import STAND_IN
 from bot.text.section import without_sections
 from bot.vocabulary import Instant, IssueRef, UserId
 
 T = TypeVar("T")
+SLUG = "ecos"
+ACCOUNT = {"id": STAND_IN, "login": f"{SLUG}[bot]", "type": "Bot"}
 ANOTHER = ACCOUNT | {"id": STAND_IN - 1}
 """The made-up account of every other ecos that writes with a user's token."""
 _ENDS = ("parent_issue", "sub_issue", "blocked_issue", "blocking_issue")

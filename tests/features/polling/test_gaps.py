@@ -4,7 +4,7 @@ from unittest.mock import patch
 
 import pytest
 
-from bot.github.port import GRAPHQL, Answer, Call, Outcome
+from bot.github.port import GRAPHQL, Answer, Call, NoAnswer, Outcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.vocabulary import DAY, HOUR, Instant
@@ -119,3 +119,15 @@ def test_issues_that_are_turned_off_are_not_deleted() -> None:
         harness.say("anna", PLAN, "Hello")
         harness.wait(2 * ROUND)
     assert harness.links() == {USES}
+
+
+def test_after_an_outage_every_repository_is_read_at_once() -> None:
+    """Refreshes wait for that."""
+    harness = PollingHarness()
+    harness.sleep(30 * DAY)
+    harness.catch_up()
+    with patch.object(Port, "send", lambda *_: NoAnswer("ConnectError", sent=False)):
+        harness.wait(65_000)
+    back = harness.now
+    harness.wait(25_000)
+    assert harness.replica.contact.read_until > back

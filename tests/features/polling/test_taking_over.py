@@ -1,5 +1,7 @@
 """The data folder of a token goes on with an App, or with another token."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.errors import Misconfigured
@@ -100,10 +102,27 @@ def test_a_token_is_refused_in_the_folder_of_an_app() -> None:
 def test_the_token_of_another_account_goes_on_with_the_roll_up() -> None:
     harness = busy()
     old = roll_up(harness)
-    for repo in (WAZAA, FLUENCE):
-        harness.act(acts.SetRole("anna", repo, "rita", Permission.WRITE))
+    store = harness.world.store
+    rita = store.logins["rita"]
+    roles = {(repo, rita): Permission.WRITE for repo in store.repositories}
+    harness.world.store = replace(store, roles=store.roles.update(roles))
     harness.restart("rita").act(acts.CloseIssue("tom", WAZAA, 31))
     harness.catch_up().catch_up()
     assert roll_up(harness).id == old.id
     assert "1 of 1 done" in roll_up(harness).body
     assert harness.heard_from("anna") == harness.heard_from("rita") == []
+
+
+def test_the_token_of_an_account_that_may_not_push_loses_and_writes_nothing() -> None:
+    harness = busy()
+    harness.say("tom", CHORE, "/ecos claim")
+    claims, items = CLAIMS.of(harness.catch_up().state), len(harness.state.items)
+    harness.say("tom", PLAN, "/ecos status")
+    harness.course, since = replace(harness.course, token="ghp_rita"), harness.now
+    harness.die()
+    harness.wait(10 * 60_000)
+    (warning,) = harness.warnings
+    assert "the token of rita is refused, since it may not push to gerivdb/DevTools and" in warning
+    assert {request.method for request in harness.requests(since)} == {"GET"}
+    assert len(harness.state.items) == items
+    assert set(CLAIMS.of(harness.restart("anna").state)) == set(claims) != set()
