@@ -1,35 +1,33 @@
 """The handlers of the tools for claims. They check rights and sizes; who gets a claim is decided in the log."""
 
 import asyncio
-import re
 from collections.abc import Mapping
 from functools import partial
-from typing import cast
 
-from bot.api.arguments import ItemRow, Outcome, checked, success
+from bot.api.arguments import Outcome, checked, success
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.rules import LONGEST, act, forbidden, hindrances
+from bot.features.claims.rules import act, forbidden, hindrances
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import Backlog, described, offered, offers_to, ready, scope
+from bot.features.claims.tools.backlog import Backlog, described, ready
 from bot.features.claims.tools.calls import ClaimCalls
 from bot.features.claims.tools.context import SessionsNear, context
+from bot.features.claims.tools.durations import MINUTE, duration_of
+from bot.features.claims.tools.inbox import inbox
+from bot.features.claims.tools.next_issue import NextIssue
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
-from bot.messaging.events.inbox import unread
 from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
 from bot.state.visibility import may_know
-from bot.vocabulary import DAY, HOUR, Duration, Index, IssueId, Relation
+from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
 from bot.work.texts import reasons_words
 
-MINUTE = Duration(60_000)
 MOST_CLAIMS = 20
 """That one agent works on at a time; those in review do not count."""
 FILING_LOOKS, FILING_PAUSE = 25, 0.1
@@ -42,10 +40,10 @@ SAME_NAME = (
 class ClaimTools:
     def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear) -> None:
         self._calls = ClaimCalls(calls)
-        self._feed = feed
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
         self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
+        self.next, self.inbox = NextIssue(self._backlog, self._take).next, partial(inbox, feed)
 
     async def renew(self, claims: Mapping[IssueId, Claim]) -> None:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
@@ -53,29 +51,6 @@ class ClaimTools:
         for item, claim in claims.items():
             if claim.until is not None and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
-
-    async def next(self, caller: Caller, asked: tools.Next) -> tools.NextOutcome:
-        (plan, wanted), lasting = await scope(caller, asked), duration_of(asked.lasting)
-        tried = set[IssueId]()
-        while (best := self._backlog.best(caller, plan, wanted, tried)) is not None:
-            tried.add(best.item)
-            with self._backlog.asking(best.item):
-                row = await described(caller, best)  # first, so that GitHub delays no token
-                result = await self._take(caller, best.item, lasting)
-            if not isinstance(result, WorkRefused):
-                return cast("tools.NextOutcome", {**row, **result})
-        counts = self._backlog.sorted(caller, plan, wanted).counts()
-        held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
-        message = (
-            f"Nothing is ready for {caller.holder}: {held} taken or given back, {blocked} blocked."
-        )
-        return {
-            "ok": False,
-            "reason": "nothing-ready",
-            "message": message,
-            "taken": held,
-            "blocked": blocked,
-        }
 
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
         item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
@@ -149,16 +124,6 @@ class ClaimTools:
         later = "It is filed as soon as GitHub allows; do not send it again."
         return {"ok": True, "message": later, "item": None}
 
-    async def inbox(self, caller: Caller, asked: tools.Inbox) -> tools.InboxContents:
-        events, more = await unread(
-            self._feed, caller.access, caller.ports.log, caller.grant, asked.after
-        )
-        claims: list[ItemRow] = [
-            {**caller.status(item), "token": claim.token} for item, claim in caller.claims().items()
-        ]
-        offers = [await offered(caller, item) for item in offers_to(caller)]
-        return {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
-
     async def _answer(
         self, caller: Caller, call: WorkCalled, message: str, note: str = ""
     ) -> Outcome:
@@ -204,18 +169,6 @@ def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkC
     return WorkCalled(
         item, verb, caller.holder, own.token if own else Index(token) if token else None
     )
-
-
-def duration_of(words: str | None) -> Duration | None:
-    if not words:
-        return None
-    found = re.fullmatch(r"([0-9]+) ?([mhd])", words.strip().lower())
-    duration = int(found[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[found[2]] if found else 0
-    if not MINUTE <= duration <= LONGEST:
-        raise UserMistake(
-            f"{quoted(words)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
-        )
-    return Duration(duration)
 
 
 def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
