@@ -1,10 +1,11 @@
 """Who calls an operation, and the state as far as this caller may see it."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from immutables import Map
 
 from bot.api.arguments import ItemRow
+from bot.api.passage import Passage, TextOrigin
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.messaging.access import Access
@@ -22,7 +23,7 @@ from bot.state.model import State
 from bot.state.views import ref_of
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, Permission, RepoId, TextId, UserId
+from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId, UserId
 from bot.work.status import Work
 from bot.work.texts import reason_words
 
@@ -89,22 +90,52 @@ class Caller:
         own = claims_of(self.holder.agent, self.state).items()
         return {item: claim for item, claim in own if item.repo in self.works}
 
-    async def trusts(self, author: Actor, repo: RepoId) -> bool:
-        """Whether ``author`` is known to have triage rights. ecos writes issues only for those who do."""
+    async def passage(
+        self, words: str | None, writer: Actor | Holder | None, repo: RepoId
+    ) -> Passage:
+        """The way of every text into an answer. ``writer``: an account on GitHub, whoever called a tool, or ``None``
+        for a text that anybody can influence, such as the summary of a check.
+        """
+        if writer is None:
+            return Passage(words, "", "outsider", readable=False)
+        if isinstance(writer, Holder):
+            return Passage(words, str(writer), "agent" if writer.agent else "maintainer", True)
+        origin = await self._origin(writer, repo)
+        return Passage(words, writer.login, origin, readable=origin != "outsider")
+
+    async def comment(
+        self, item: IssueId, words: str | None, author: Actor, at: Instant
+    ) -> Passage:
+        """A comment or review at ``item`` that was created ``at`` this time. Others may have edited it."""
+        return await self.passage(words, author, item.repo)
+
+    async def passages(self, item: IssueId) -> tuple[Passage, Passage]:
+        """The title and the body of a known item."""
+        snapshot = self.state.items[item]
+        body = await self.passage(self.words(snapshot.body) or "", snapshot.author, item.repo)
+        return replace(body, source=self.words(snapshot.title), markdown=False), body
+
+    async def _origin(self, author: Actor, repo: RepoId) -> TextOrigin:
+        """What ecos itself files or posts, it does for an agent."""
         state = self.state
         if author.bot or not author.login:
             own = author.id in (STAND_IN, state.app and state.app.user)
-            return own or bot_works_in(author, repo, state)
+            return "agent" if own or bot_works_in(author, repo, state) else "outsider"
         try:
-            return (await self.access.role(author, repo)).covers(Permission.TRIAGE)
+            role = await self.access.role(author, repo)
         except Outage:
-            return False
+            return "outsider"
+        return "maintainer" if role.covers(Permission.TRIAGE) else "outsider"
+
+    async def trusts(self, author: Actor, repo: RepoId) -> bool:
+        return await self._origin(author, repo) != "outsider"
 
     async def titled(self, item: IssueId) -> ItemRow:
-        """The title is null if its author is not trusted."""
-        known = self.state.items.get(item)
-        title = known.title if known and await self.trusts(known.author, item.repo) else None
-        return {"item": str(self.name(item)), "title": self.words(title)}
+        """The title is null if the agent may not read it."""
+        if item not in self.state.items:
+            return {"item": str(self.name(item)), "title": None}
+        title, _ = await self.passages(item)
+        return {"item": str(self.name(item)), "title": title.text()}
 
     def status(self, item: IssueId, work: Work | None = None) -> ItemRow:
         """Who has ``item``, without the token."""

@@ -8,13 +8,14 @@ from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 from pathlib import Path
 
+from bot.config.agent_rules import agent_rules_in
 from bot.config.agents import agents_in, profiles_in
 from bot.config.document import Entry, Mistakes, read_document
 from bot.config.file_keys import FileKeys, known_key
 from bot.config.values import quoted
 from bot.errors import Misconfigured
 from bot.record import codec
-from bot.record.policy import Candidate, FileKind, Policy, Selection, selects
+from bot.record.policy import AgentRules, Candidate, FileKind, Policy, Selection, selects
 from bot.vocabulary import Language, RepoName
 
 _GROUPS = "[[gerivdb/Vault, gerivdb/WAZAA]]"
@@ -54,6 +55,7 @@ def policy_in(document: Entry) -> Policy:
         agents=agents,
         profiles=profiles_in(keys, agents),
         selection=_selection(keys),
+        agent_rules=agent_rules_in(keys),
     )
     if keys.mistakes:
         raise Mistakes(keys.mistakes)
@@ -104,6 +106,7 @@ _LATER_KEYS = (
     *(b'"profiles":[]', b'"propose_updates":true'),
     *(b'"hold_labels":null', b'"notify_when_free":false', b'"close_issues":false'),
     b'"selection":null',
+    b'"agent_rules":' + codec.dump(AgentRules()),
 )
 """With their defaults they are left out of the hash, so that older files keep theirs."""
 

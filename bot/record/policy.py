@@ -68,6 +68,24 @@ class Profile:
 
 
 @dataclass(frozen=True, slots=True)
+class AgentRules:
+    """The key ``agent_rules``. Each restriction is off by default.
+
+    ``label``: agents take only issues with it. ``skip_unreadable``: they neither take nor finish an issue whose text
+    they may not read. ``approve_filed``: what an agent filed needs a person's approval. ``obey_roster``: skills and
+    capacity limit claims, too. ``max_releases``: an issue that was given back so often waits for a person.
+    ``check_pull_request``: ``done`` refuses a pull request that closes only other issues.
+    """
+
+    label: str | None = None
+    skip_unreadable: bool = False
+    approve_filed: bool = False
+    obey_roster: bool = False
+    max_releases: int | None = None
+    check_pull_request: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class Selection:
     """The key ``select``. ``names`` and ``exclude`` are patterns with ``*`` and ``?``. All are in lower case."""
 
@@ -136,6 +154,7 @@ class Policy:
     notify_when_free: bool = False
     close_issues: bool = False
     selection: Selection | None = None
+    agent_rules: AgentRules = AgentRules()
 
 
 class FileKind(StrEnum):

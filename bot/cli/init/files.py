@@ -44,6 +44,15 @@ notify_when_free: false   # true comments on an issue when nothing blocks it any
 propose_updates: false    # true proposes an update when a linked master issue changes
 # blocked_label: blocked  # puts this label on blocked items
 language: en              # of the texts on GitHub; or fr
+
+# What coding agents may take and finish.
+agent_rules:
+  label: agent-ready        # only issues with this label; a maintainer who sets it approves the text
+  skip_unreadable: true     # no issue of an outsider before a maintainer approves its text
+  approve_filed: true       # nor one that an agent filed
+  obey_roster: true         # only within the skills and capacity of `ecos team`
+  max_releases: 3           # an issue that was given back so often waits for a person
+  check_pull_request: true  # `done` refuses a pull request that closes only other issues
 """
 
 
