@@ -109,6 +109,7 @@ PERMISSIONS = {
     ),
     "actions": ("read", "whether workflows failed"),
     "merge_queues": ("read", "what a merge queue tries out, which needs the checks too"),
+    "statuses": ("read", "whether another CI than GitHub Actions failed"),
 }
 EVENTS = {
     "issues": "issues",
@@ -123,6 +124,7 @@ EVENTS = {
     "merge_group": "merge_queues",
     "push": "contents",
     "workflow_run": "actions",
+    "status": "statuses",
 }
 
 DASHED = {"sub_issues": "sub-issues", "issue_dependencies": "issue-dependencies"}

@@ -22,18 +22,19 @@ PERMISSIONS: Mapping[str, Literal["read", "write"]] = {
     "contents": "read",
     "actions": "read",
     "merge_queues": "read",
+    "statuses": "read",
 }
 EVENTS = (
     *("issues", "issue_comment", "pull_request", "repository"),
     *("sub_issues", "issue_dependencies"),
     *("pull_request_review", "pull_request_review_comment"),
-    *("check_run", "merge_group", "push", "workflow_run"),
+    *("check_run", "merge_group", "push", "workflow_run", "status"),
 )
 OPTIONAL = frozenset(
     (
-        *("checks", "contents", "actions", "merge_queues"),
+        *("checks", "contents", "actions", "merge_queues", "statuses"),
         *("pull_request_review", "pull_request_review_comment"),
-        *("check_run", "merge_group", "push", "workflow_run"),
+        *("check_run", "merge_group", "push", "workflow_run", "status"),
     )
 )
 """An App that was registered for an older ecos lacks these; everything else works without them."""
@@ -53,6 +54,8 @@ WITHOUT: Mapping[str, str] = {
     "contents: read": "settings in repositories are not read",
     "actions: read": "failed workflows are not shown",
     "merge_queues: read": "checks do not pass in a merge queue",
+    "statuses: read": "failed commit statuses are neither shown nor repaired",
+    "status": "failed commit statuses are neither shown nor repaired",
     "check_run": "the buttons of checks do nothing",
     "merge_group": "checks do not pass in a merge queue",
     "push": "changed settings in repositories are noticed late",

@@ -17,6 +17,7 @@ default_permissions:
   contents: read
   actions: read
   merge_queues: read
+  statuses: read
 default_events:
   - issues
   - issue_comment
@@ -30,3 +31,4 @@ default_events:
   - merge_group
   - push
   - workflow_run
+  - status

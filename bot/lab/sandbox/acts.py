@@ -19,12 +19,13 @@ Texts = Mapping[str, str | None]
 
 @dataclass(frozen=True, slots=True)
 class Push:
-    """One more commit on the branch of a pull request."""
+    """One more commit on the branch of a pull request. ``rebase``: on top of its base, which ends a conflict."""
 
     by: str
     repo: RepoName
     number: int
     files: Texts = field(default_factory=dict)
+    rebase: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +82,31 @@ class EndWorkflow:
     conclusion: str = "success"
     number: int | None = None
     dynamic: bool = False
+    summary: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class EndCheck:
+    """A check run of another CI than GitHub Actions ends, on the same commit as for ``EndWorkflow``."""
+
+    by: str
+    repo: RepoName
+    name: str
+    conclusion: str = "success"
+    number: int | None = None
+    summary: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class SetStatus:
+    """A commit status, on the same commit as for ``EndWorkflow``."""
+
+    by: str
+    repo: RepoName
+    name: str
+    state: str = "success"
+    number: int | None = None
+    summary: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,6 +163,13 @@ class Review:
     number: int
     body: str
     at_line: bool = False
+    verdict: str = "commented"
+
+
+@dataclass(frozen=True, slots=True)
+class DismissReview:
+    by: str
+    comment: CommentId
 
 
 @dataclass(frozen=True, slots=True)
@@ -418,13 +451,14 @@ RepositoryAct = (
     | UnarchiveRepository | TransferRepository | DeleteRepository | SetRole | SetTopics
 )  # fmt: skip
 RelationAct = AddSubIssue | RemoveSubIssue | Block | Unblock
-CommentAct = EditComment | DeleteComment | PinComment | UnpinComment
+CommentAct = EditComment | DeleteComment | PinComment | UnpinComment | DismissReview
 ReactionAct = React | Unreact
 InstallationAct = (
     Install | ChooseRepositories | Suspend | Unsuspend | Uninstall | RenameAccount
 )  # fmt: skip
 PullAct = Push | QueuePull | RerunCheck | PressButton
-CodeAct = PullAct | WriteFile | RequireCheck | EndWorkflow
+CiAct = EndWorkflow | EndCheck | SetStatus
+CodeAct = PullAct | WriteFile | RequireCheck | CiAct
 Act = CodeAct | ItemAct | RelationAct | RepositoryAct | CommentAct | ReactionAct | InstallationAct
 ACT_TYPES: dict[str, type[Act]] = {kind.__name__: kind for kind in get_args(Act)}
 """Every act by the name it has on the control endpoint."""

@@ -57,18 +57,15 @@ def on_code(store: Store, user: User, repo: Repository, act: acts.CodeAct, now: 
         case acts.RequireCheck():
             allow(store, user, repo, type(act))
             return checks.require(store, by, repo, act.check, off=act.off)
-        case acts.EndWorkflow():
+        case acts.EndWorkflow() | acts.EndCheck() | acts.SetStatus():
             on = repo if act.number is None else _pull(store, user, repo, act)
             allow(store, user, repo, type(act))
-            result = workflows.Result(act.name, act.conclusion, act.dynamic)
-            return workflows.end(store, by, on, now, result)
+            return workflows.report(store, by, on, now, act)
         case _:
             return _on_pull(store, user, _pull(store, user, repo, act), act, now)
 
 
-def _pull(
-    store: Store, user: User, repo: Repository, act: acts.PullAct | acts.EndWorkflow
-) -> Issue:
+def _pull(store: Store, user: User, repo: Repository, act: acts.PullAct | acts.CiAct) -> Issue:
     item = store.issues.get(IssueId(repo.id, act.number or 0))
     allow(store, user, repo, type(act), item is not None and item.author == user.id)
     if item is None or item.branch is None:
@@ -80,7 +77,9 @@ def _on_pull(store: Store, user: User, pull: Issue, act: acts.PullAct, now: Inst
     by = By(user.id)
     match act:
         case acts.Push():
-            return code.push(store, by, pull, now, contents(act.files))
+            return (code.rebase if act.rebase else code.push)(
+                store, by, pull, now, contents(act.files)
+            )
         case acts.QueuePull():
             return (queue.remove if act.off else queue.add)(store, by, pull)
         case acts.RerunCheck():
@@ -106,9 +105,9 @@ def perform(store: Store, act: acts.Act, now: Instant) -> Change:
     user = _account(store, act.by)
     if isinstance(act, acts.CodeAct):
         return on_code(store, user, _repository(store, act.repo), act, now)
+    if isinstance(act, acts.CommentAct):
+        return _on_comment(store, user, act, now)
     match act:
-        case acts.EditComment() | acts.DeleteComment() | acts.PinComment() | acts.UnpinComment():
-            return _on_comment(store, user, act, now)
         case (
             acts.Install() | acts.ChooseRepositories() | acts.Suspend() | acts.Unsuspend()
             | acts.Uninstall() | acts.RenameAccount()
@@ -158,6 +157,8 @@ def _on_comment(store: Store, user: User, act: acts.CommentAct, now: Instant) ->
             return comments.pin_comment(store, By(user.id), one, now)
         case acts.UnpinComment():
             return comments.unpin_comment(store, By(user.id), one)
+        case acts.DismissReview():
+            return comments.dismiss_review(store, By(user.id), one, now)
 
 
 def _on_reaction(store: Store, user: User, act: acts.ReactionAct, now: Instant) -> Change:
@@ -227,7 +228,7 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
             return comments.create_comment(store, by, item, now, act.body)
         case acts.Review():
             create = comments.create_review_comment if act.at_line else comments.create_review
-            return create(store, by, item, now, act.body)
+            return create(store, by, item, now, act)
         case acts.EditIssue():
             return _edit(store, by, item, act, now)
         case acts.CloseIssue():

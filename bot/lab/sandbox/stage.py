@@ -71,7 +71,7 @@ def resolve(store: Store, one: StoryAct, names: Names) -> acts.Act:
                 return acts.OpenIssue(*new)
             more = {key: given[key] for key in ("files", "fork", "base", "head") if key in given}
             return acts.OpenPull(*new, **more)
-        case "write" | "remove" | "require" | "unrequire" | "workflow":
+        case "write" | "remove" | "require" | "unrequire" | "workflow" | "check-run" | "status":
             return _about_branch(store, one, names)
         case (
             "rename" | "visibility" | "archive" | "unarchive" | "role"
@@ -80,7 +80,7 @@ def resolve(store: Store, one: StoryAct, names: Names) -> acts.Act:
             return _about_repository(store, one)
         case "install" | "choose" | "suspend" | "unsuspend" | "uninstall" | "rename-account":
             return _about_installation(store, one)
-        case "pin" | "unpin":
+        case "pin" | "unpin" | "dismiss":
             return _about_comment(one, _find(store, one, names))
         case "react" | "unreact":
             return _about_reaction(store, one, _find(store, one, names))
@@ -120,11 +120,11 @@ def _about_repository(store: Store, one: StoryAct) -> acts.Act:
 
 
 def _about_branch(store: Store, one: StoryAct, names: Names) -> acts.Act:
-    """The default branch; a workflow may end on a pull request instead."""
+    """The default branch; CI may report on a pull request instead."""
     repo, given = repository(store, one.subject), one.fields
     if one.verb in ("write", "remove"):
         return acts.WriteFile(one.by, repo, given["path"], given.get("body"))
-    if one.verb != "workflow":
+    if one.verb in ("require", "unrequire"):
         return acts.RequireCheck(one.by, repo, given["check"], one.verb == "unrequire")
     number = None
     if "pull" in given:
@@ -132,7 +132,11 @@ def _about_branch(store: Store, one: StoryAct, names: Names) -> acts.Act:
         if pull.repo != repo:
             raise UserMistake(f"line {one.line}: {given['pull']} is not in {repo}")
         number = pull.number
-    return acts.EndWorkflow(one.by, repo, given["name"], given["conclusion"], number)
+    name, summary = given["name"], given.get("summary")
+    if one.verb == "status":
+        return acts.SetStatus(one.by, repo, name, given["state"], number, summary)
+    kind = acts.EndWorkflow if one.verb == "workflow" else acts.EndCheck
+    return kind(one.by, repo, name, given["conclusion"], number, summary=summary)
 
 
 def _about_installation(store: Store, one: StoryAct) -> acts.Act:
@@ -161,6 +165,8 @@ def _about_comment(one: StoryAct, named: Named) -> acts.Act:
             return acts.PinComment(one.by, named.id)
         case "unpin":
             return acts.UnpinComment(one.by, named.id)
+        case "dismiss":
+            return acts.DismissReview(one.by, named.id)
         case "delete":
             return acts.DeleteComment(one.by, named.id)
         case _:
@@ -208,7 +214,8 @@ def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
         case "comment":
             made = acts.Comment(by, repo, number, given["body"])
         case "review" | "review-comment" as verb:
-            made = acts.Review(by, repo, number, given["body"], verb == "review-comment")
+            body, verdict = given.get("body", ""), given.get("verdict", "commented")
+            made = acts.Review(by, repo, number, body, verb == "review-comment", verdict)
         case "edit":
             made = acts.EditIssue(by, repo, number, *map(given.get, ("title", "body", "base")))
         case "close":
@@ -216,7 +223,7 @@ def _about_item(store: Store, one: StoryAct, named: Named) -> acts.Act:
                 by, repo, number, given.get("completed", True), given.get("reason")
             )
         case "push":
-            made = acts.Push(by, repo, number, given.get("files", {}))
+            made = acts.Push(by, repo, number, given.get("files", {}), given.get("rebase", False))
         case "rerun":
             made = acts.RerunCheck(by, repo, number, given.get("check"))
         case "press":

@@ -9,7 +9,7 @@ from bot.lab.sandbox.model.merging import check_plan
 from bot.lab.sandbox.model.records import Issue, Repository
 from bot.lab.sandbox.model.refusal import Refusal, invalid
 from bot.lab.sandbox.model.store import Store
-from bot.lab.sandbox.shapes.checks import check_suite, pull_of, run_in_webhook
+from bot.lab.sandbox.shapes.checks import check_suite, pull_of, run_in_webhook, status_in_webhook
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import branch_of
 
@@ -47,13 +47,14 @@ def update(store: Store, by: By, after: CheckRun) -> Change:
 
 
 def add_status(store: Store, draft: CommitStatus) -> Change:
-    """It sends no webhook."""
     store, fresh = store.fresh()
     made, pull = replace(draft, id=fresh), pull_of(store, draft.sha)
     statuses = store.statuses.set(made.sha, (*store.statuses.get(made.sha, ()), made))
     number, login = pull.at.number if pull else None, store.users[made.by].login
     effect = Effect("status-created", fresh, made.repo, number, made.context, login, status=made)
-    return Change(replace(store, statuses=statuses), effect)
+    store, repo = replace(store, statuses=statuses), store.repositories[made.repo]
+    payload = status_in_webhook(store, made)
+    return Change(store, effect, about(store, repo, ("status", None), made.by, payload))
 
 
 def rerequest(store: Store, by: By, one: CheckRun) -> Change:

@@ -101,6 +101,19 @@ def push(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Chang
     )
 
 
+def rebase(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Change:
+    """The branch starts again from the newest commit of its base, with its own changes and ``files``."""
+    branch = branch_of(item)
+    base = tip_of(store, Ref(item.at.repo, branch.into)) or branch.base
+    theirs = {
+        path: store.commits[base].files.get(path) for path in changes(store, branch.base, base)
+    }
+    moved = replace(item, branch=replace(branch, base=base))
+    return push(
+        store.with_issue(moved), by, moved, now, {**theirs, **brought(store, item), **files}
+    )
+
+
 def merge_pull(store: Store, by: By, item: Issue, now: Instant) -> Change:
     """The base gets what the pull request changes, in one commit."""
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:

@@ -5,10 +5,11 @@ Reviews and review comments are kinds of comments that only pull requests have.
 
 from dataclasses import replace
 
+from bot.lab.sandbox.acts import Review
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.issues import check_body
 from bot.lab.sandbox.changes.tell import about
-from bot.lab.sandbox.model.records import Comment, Issue, Stamp
+from bot.lab.sandbox.model.records import VERDICTS, Comment, Issue, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import comment as comment_shape
@@ -65,16 +66,16 @@ def create_comment(store: Store, by: By, item: Issue, now: Instant, body: str) -
     return Change(store, effect, _happenings(store, by, made, "created"))
 
 
-def create_review(store: Store, by: By, item: Issue, now: Instant, body: str) -> Change:
-    store, made = _reviewed(store, by, item, now, body)
+def create_review(store: Store, by: By, item: Issue, now: Instant, act: Review) -> Change:
+    store, made = _reviewed(store, by, item, now, act)
     store = _touched(store.with_comment(made), item, now)
     effect = _effect(store, "comment-created", made, by)
     return Change(store, effect, _happenings(store, by, made, "submitted"))
 
 
-def create_review_comment(store: Store, by: By, item: Issue, now: Instant, body: str) -> Change:
-    """GitHub creates a review for a comment on a line. Here, that review is empty."""
-    store, review = _reviewed(store, by, item, now, body)
+def create_review_comment(store: Store, by: By, item: Issue, now: Instant, act: Review) -> Change:
+    """GitHub creates a review for a comment on a line. Here, that review is empty, and has no verdict."""
+    store, review = _reviewed(store, by, item, now, replace(act, verdict="commented"))
     number = comment_of(review.id)[1]
     made = replace(review, id=comment_id(CommentKind.REVIEW_COMMENT, number))
     store = _touched(store.with_comment(made), item, now)
@@ -83,13 +84,30 @@ def create_review_comment(store: Store, by: By, item: Issue, now: Instant, body:
     return Change(store, effect, happenings + _happenings(store, by, made, "created"))
 
 
-def _reviewed(store: Store, by: By, item: Issue, now: Instant, body: str) -> tuple[Store, Comment]:
-    _check(body)
-    if item.kind is not ItemKind.PULL_REQUEST:
+def _reviewed(
+    store: Store, by: By, item: Issue, now: Instant, act: Review
+) -> tuple[Store, Comment]:
+    """A verdict needs no text. Nobody gives one on their own pull request."""
+    if act.verdict not in VERDICTS:
+        raise Refusal(422, f"the verdict must be one of {', '.join(VERDICTS)}")
+    if act.body or act.verdict == "commented":
+        _check(act.body)
+    if item.branch is None:
         raise not_found()
+    if act.verdict != "commented" and item.author == by.user:
+        raise Refusal(422, "Can not approve or request changes on your own pull request")
     store, number = store.fresh_review()
-    made = comment_id(CommentKind.REVIEW, number)
-    return store, Comment(made, item.at, by.user, body, now, now)
+    made = Comment(comment_id(CommentKind.REVIEW, number), item.at, by.user, act.body, now, now)
+    return store, replace(made, verdict=act.verdict, commit=item.branch.head)
+
+
+def dismiss_review(store: Store, by: By, one: Comment, now: Instant) -> Change:
+    if one.verdict in ("commented", "dismissed"):
+        raise Refusal(422, f"Can not dismiss a {one.verdict} pull request review")
+    after = replace(one, verdict="dismissed")
+    store = _touched(store.with_comment(after), store.issues[one.on], now)
+    effect = _effect(store, "review-dismissed", after, by)
+    return Change(store, effect, _happenings(store, by, after, "dismissed"))
 
 
 def edit_comment(store: Store, by: By, one: Comment, now: Instant, body: str) -> Change:

@@ -86,7 +86,7 @@ def list_reviews(call: Call) -> Outcome:
 
 
 def _review(store: Store, one: Comment) -> Json:
-    shown = review(store, one) | {"body": one.body}
+    shown = review(store, one) | {"body": one.body, "state": one.verdict.upper()}
     del shown["updated_at"]
     return shown
 

@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from typing import Literal
 
 from bot.lab.sandbox.model.check_records import CheckRun, Required
-from bot.lab.sandbox.model.commits import MAIN
-from bot.lab.sandbox.model.records import Branch
+from bot.lab.sandbox.model.commits import MAIN, changes, tip_of
+from bot.lab.sandbox.model.records import Branch, Ref
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import RepoId, Visibility
@@ -70,6 +70,13 @@ def _why(run: CheckRun) -> Why | None:
 def missing_on(store: Store, branch: Branch) -> tuple[Missing, ...]:
     """Only the default branch requires checks."""
     return missing(store, branch.ref.repo, branch.head) if branch.into == MAIN else ()
+
+
+def conflicts(store: Store, branch: Branch) -> bool:
+    """Whether the branch and its base have changed one file in different ways."""
+    tip = tip_of(store, Ref(branch.ref.repo, branch.into)) or branch.base
+    both = changes(store, branch.base, branch.head).keys() & changes(store, branch.base, tip)
+    return bool(both and both & changes(store, tip, branch.head).keys())
 
 
 def check_mergeable(store: Store, branch: Branch) -> None:

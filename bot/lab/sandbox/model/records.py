@@ -22,6 +22,7 @@ from bot.vocabulary import (
 UserKind = Literal["User", "Bot", "Organization"]
 StateReason = Literal["completed", "not_planned", "duplicate", "reopened"]
 CLOSED_AS: tuple[StateReason, ...] = ("completed", "not_planned", "duplicate")
+VERDICTS = ("commented", "approved", "changes_requested")
 Access = Literal["read", "write", "admin"]
 Permissions = Mapping[str, Access]
 
@@ -127,7 +128,7 @@ class Issue:
 
 @dataclass(frozen=True, slots=True)
 class Comment:
-    """At most one comment of an issue has a ``pin``."""
+    """At most one comment of an issue has a ``pin``. A review has a ``verdict``, and the ``commit`` that it is of."""
 
     id: CommentId
     on: IssueId
@@ -138,6 +139,8 @@ class Comment:
     via_app: bool = False
     pin: Stamp | None = None
     minimized: bool = False
+    verdict: str = "commented"
+    commit: str | None = None
 
 
 Target = IssueId | CommentId

@@ -4,11 +4,11 @@ from dataclasses import asdict
 from urllib.parse import quote
 
 from bot.lab.sandbox.model.check_records import Annotation, CheckRun, CommitStatus
-from bot.lab.sandbox.model.commits import MAIN
+from bot.lab.sandbox.model.commits import MAIN, tip
 from bot.lab.sandbox.model.records import Commit, Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.app import integration_in_a_thread
-from bot.lab.sandbox.shapes.commit import NO_COMMIT
+from bot.lab.sandbox.shapes.commit import NO_COMMIT, rest_commit
 from bot.lab.sandbox.shapes.commit import commit as commit_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import brief_pull
@@ -18,6 +18,8 @@ from bot.lab.sandbox.shapes.user import node_id
 
 ACTIONS = 15_368
 """The id of GitHub Actions, which owns the checks of workflows."""
+OTHER_CI = 15_369
+_CI = {ACTIONS: ("github-actions", "GitHub Actions"), OTHER_CI: ("other-ci", "Other CI")}
 
 
 def pull_of(store: Store, sha: str) -> Issue | None:
@@ -41,15 +43,11 @@ def branch_name(store: Store, sha: str) -> str | None:
 
 def _app(store: Store, number: int) -> Json:
     shown = integration_in_a_thread(store)
-    if number != ACTIONS:
+    if number not in _CI:
         return shown
-    page = "https://github.com/apps/github-actions"
-    return shown | {
-        "id": ACTIONS,
-        "slug": "github-actions",
-        "name": "GitHub Actions",
-        "html_url": page,
-    }
+    slug, name = _CI[number]
+    page = f"https://github.com/apps/{slug}"
+    return shown | {"id": number, "slug": slug, "name": name, "html_url": page}
 
 
 def suite_id(one: CheckRun) -> int:
@@ -163,4 +161,23 @@ def commit_status(store: Store, status: CommitStatus) -> Json:
         "context": status.context,
         "created_at": iso(status.at),
         "updated_at": iso(status.at),
+    }
+
+
+def status_in_webhook(store: Store, status: CommitStatus) -> Json:
+    """The payload of ``status``. ``branches`` has only those whose newest commit it is."""
+    repo, sha = store.repositories[status.repo], status.sha
+    url = f"{api_url(store, repo)}/commits/{sha}"
+    tips = {ref.name: at for ref, at in store.tips.items() if ref.repo == repo.id and not ref.fork}
+    shown = commit_status(store, status)
+    del shown["url"], shown["node_id"]
+    return shown | {
+        "sha": sha,
+        "name": str(store.full_name(repo)),
+        "commit": rest_commit(store, repo, sha),
+        "branches": [
+            {"name": name, "commit": {"sha": sha, "url": url}, "protected": False}
+            for name, at in sorted((tips | {MAIN: tip(store, repo.id)}).items())
+            if at == sha
+        ],
     }

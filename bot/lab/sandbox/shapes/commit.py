@@ -1,10 +1,10 @@
 """Commits in webhooks."""
 
 from bot.lab.sandbox.model.commits import changes, sha_of
-from bot.lab.sandbox.model.records import Commit
+from bot.lab.sandbox.model.records import Commit, Repository
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
-from bot.lab.sandbox.shapes.repository import web_url
+from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.timestamps import iso
 
 NO_COMMIT = "0" * 40
@@ -43,4 +43,33 @@ def push(store: Store, ref: str, before: str | None, one: Commit) -> Json:
         "commits": [shown],
         "head_commit": shown,
         "pusher": shown["author"],
+    }
+
+
+def rest_commit(store: Store, repo: Repository, sha: str) -> Json:
+    """A commit as ``status`` has it, without its people and parents."""
+    known, api = store.commits.get(sha), api_url(store, repo)
+    login = store.users[known.author.by if known else repo.owner].login
+    at = known.author.at if known else repo.created_at
+    person = {"name": login, "email": f"{login}@users.noreply.github.com", "date": iso(at)}
+    tree = sha_of(f"tree/{sha}")
+    unsigned = {"verified": False, "reason": "unsigned"}
+    return {
+        "sha": sha,
+        "node_id": f"C_{sha}",
+        "url": f"{api}/commits/{sha}",
+        "html_url": f"{web_url(store, repo)}/commit/{sha}",
+        "comments_url": f"{api}/commits/{sha}/comments",
+        "author": None,
+        "committer": None,
+        "parents": [],
+        "commit": {
+            "author": person,
+            "committer": person,
+            "message": known.message if known else "",
+            "tree": {"sha": tree, "url": f"{api}/git/trees/{tree}"},
+            "url": f"{api}/git/commits/{sha}",
+            "comment_count": 0,
+            "verification": unsigned | dict.fromkeys(("signature", "payload", "verified_at")),
+        },
     }

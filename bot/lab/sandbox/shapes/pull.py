@@ -5,7 +5,7 @@ from urllib.parse import quote
 
 from bot.errors import BrokenInvariant
 from bot.lab.sandbox.model.commits import blob, changes
-from bot.lab.sandbox.model.merging import missing_on
+from bot.lab.sandbox.model.merging import conflicts, missing_on
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store
@@ -142,7 +142,7 @@ def pull_request(store: Store, one: Issue) -> Json:
             "merged_at": iso_or_none(one.merged_at),
             "merged_by": None if by is None else simple_user(store, by),
             "merge_commit_sha": branch.merged,
-            "mergeable": None if merged else True,
+            "mergeable": None if merged else not conflicts(store, branch),
             "mergeable_state": _merge_state(store, one),
             "rebaseable": None,
             "maintainer_can_modify": False,
@@ -155,6 +155,8 @@ def pull_request(store: Store, one: Issue) -> Json:
 def _merge_state(store: Store, one: Issue) -> str:
     if one.merged_at is not None:
         return "unknown"
+    if conflicts(store, branch_of(one)):
+        return "dirty"
     if branch_of(one).draft:
         return "draft"
     return "blocked" if missing_on(store, branch_of(one)) else "clean"
@@ -172,7 +174,7 @@ def review(store: Store, one: Comment) -> Json:
     return shown | {
         "node_id": node_id("PRR", shown["id"]),
         "body": one.body or None,
-        "state": "commented",
+        "state": one.verdict,
         "submitted_at": iso(one.created_at),
         "updated_at": iso(one.updated_at),
     }
@@ -215,6 +217,6 @@ def _common(store: Store, one: Comment) -> Json:
         "pull_request_url": url,
         "_links": {"html": {"href": page}, "pull_request": {"href": url}},
         "user": simple_user(store, author),
-        "commit_id": branch_of(pull).head,
+        "commit_id": one.commit or branch_of(pull).head,
         "author_association": association(store, author, repo),
     }

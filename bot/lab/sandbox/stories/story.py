@@ -15,8 +15,8 @@ import yaml
 from bot.config.document import A_COMMENT, Entry, lost_number, parse_document
 from bot.config.plain_text import NotText, read_text
 from bot.errors import Misconfigured
-from bot.lab.sandbox.model.check_records import CONCLUSIONS
-from bot.lab.sandbox.model.records import CLOSED_AS
+from bot.lab.sandbox.model.check_records import CONCLUSIONS, STATES
+from bot.lab.sandbox.model.records import CLOSED_AS, VERDICTS
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, read_ecosystem
 from bot.lab.sandbox.stories.table import Table, each, table_of
@@ -29,7 +29,9 @@ _CHOICES = {
     "content": CONTENTS,
     "needs": ("webhooks", "app"),
     "reason": CLOSED_AS,
+    "state": STATES,
     "strategy": tuple(Strategy),
+    "verdict": VERDICTS,
 }
 
 
@@ -83,7 +85,8 @@ VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "open": (("title",), ("body", "number")),
     "open-pull": (("title",), ("body", "number", "files", "fork", "base", "head")),
     "comment": (("body",), ()),
-    "review": (("body",), ()),
+    "review": ((), ("body", "verdict")),
+    "dismiss": ((), ()),
     "review-comment": (("body",), ()),
     "edit": ((), ("title", "body", "base")),
     "delete": ((), ()),
@@ -94,7 +97,7 @@ VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "close": ((), ("completed", "reason")),
     "reopen": ((), ()),
     "merge": ((), ()),
-    "push": ((), ("files",)),
+    "push": ((), ("files", "rebase")),
     "write": (("path", "body"), ()),
     "remove": (("path",), ()),
     "rerun": ((), ("check",)),
@@ -103,7 +106,9 @@ VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "unqueue": ((), ()),
     "require": (("check",), ()),
     "unrequire": (("check",), ()),
-    "workflow": (("name", "conclusion"), ("pull",)),
+    "workflow": (("name", "conclusion"), ("pull", "summary")),
+    "check-run": (("name", "conclusion"), ("pull", "summary")),
+    "status": (("name", "state"), ("pull", "summary")),
     "transfer": (("to",), ()),
     "label": (("name",), ()),
     "unlabel": (("name",), ()),
@@ -243,7 +248,7 @@ def _act(one: Table) -> StoryAct:
 
 def _field(one: Table, name: str) -> Any:
     match name:
-        case "completed" | "replace" | "fork" | "dies":
+        case "completed" | "replace" | "fork" | "dies" | "rebase":
             return one.flag(name, default=False)
         case "number" | "count" | "at-most":
             return one.whole(name)
