@@ -39,6 +39,7 @@ class ItemRow(TypedDict, total=False):
     why: str
     status: str | None
     holder: str | None
+    instance: str
     token: int
     last_seen: str
     until: str

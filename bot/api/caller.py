@@ -87,7 +87,8 @@ class Caller:
         return self.ports.history.text(text) if text else None
 
     def claims(self) -> dict[IssueId, Claim]:
-        own = claims_of(self.holder.agent, self.state).items()
+        """Those of this instance. Limits count those of the agent: see :func:`claims_of`."""
+        own = claims_of(self.holder.agent, self.state, self.holder.instance).items()
         return {item: claim for item, claim in own if item.repo in self.works}
 
     async def passage(
@@ -147,6 +148,8 @@ class Caller:
         }
         if claim:
             row["last_seen"] = timestamp(claim.seen)
+        if claim and claim.holder.instance and claim.holder.has_name_of(self.holder):
+            row["instance"] = claim.holder.instance
         if claim and claim.until:
             row["until"] = timestamp(claim.until)
         if held and held.pull and held.pull.repo in self.sees:
@@ -166,8 +169,10 @@ class Caller:
         return Provenance(user.id if user else NO_USER, name, roles.get(repo, Permission.NONE))
 
 
-def claims_of(agent: str, state: State) -> dict[IssueId, Claim]:
-    return dict(sorted(pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent))
+def claims_of(agent: str, state: State, instance: str | None = None) -> dict[IssueId, Claim]:
+    """Without ``instance``, those of all its instances."""
+    own = sorted(pair for pair in CLAIMS.of(state).items() if pair[1].holder.agent == agent)
+    return {item: claim for item, claim in own if instance in (None, claim.holder.instance)}
 
 
 async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
@@ -186,5 +191,5 @@ async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
         frozenset(repo for repo, role in roles.items() if role.covers(needed))
         for needed in (Permission.READ, Permission.TRIAGE)
     )
-    holder = Holder(agent.name, user.login if user else agent.bot or "")
+    holder = Holder(agent.name, user.login if user else agent.bot or "", instance=grant.instance)
     return Caller(grant, holder, sees, works, access, ports)

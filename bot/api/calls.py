@@ -42,7 +42,7 @@ class OperationRunner:
         try:
             caller = await caller_of(grant, self.access, self.ports)
         except Outage:  # the rights of the agent are not known, but it is alive
-            await self.renew(claims_of(grant.name, self.access.state()))
+            await self.renew(claims_of(grant.name, self.access.state(), grant.instance))
             raise
         if operation.right is Right.AGENT and operation.local:
             with suppress(Outage, TimeoutError):  # it works without the log

@@ -17,6 +17,10 @@ TOOL_DEADLINE = Duration(30_000)
 """The least for a call over MCP, which may wait for GitHub."""
 MCP_HOSTS, MCP_ORIGINS = "ECOS_MCP_HOSTS", "ECOS_MCP_ORIGINS"
 LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
+NAME = re.compile(r"[A-Za-z0-9][\w.-]{0,39}", re.ASCII)
+"""Of a token, a worker's host or an agent's instance."""
+NAME_RULE = "use up to 40 letters, digits, '.', '-' and '_'"
+INSTANCE_HEADER = "ecos-instance"
 _HOST = r"([\w.-]+|\[[0-9a-f:.]+\])(?::[0-9]{1,5})?"
 
 
@@ -34,8 +38,11 @@ def read_remote(text: Mapping[str, str]) -> Remote:
     url, token, name = text["ECOS_URL"], text["ECOS_TOKEN"], "ECOS_REQUEST_DEADLINE"
     if "@" in url:
         raise Misconfigured("ECOS_URL has a user name or a password: use ECOS_TOKEN instead")
-    if token and not re.fullmatch(r"ecos_[0-9a-f]+", token):
+    secret, _, instance = token.partition(".")
+    if token and not re.fullmatch(r"ecos_[0-9a-f]+", secret):
         raise Misconfigured("ECOS_TOKEN is no token of ecos: copy the whole line that ecos printed")
+    if instance and not NAME.fullmatch(instance):
+        raise Misconfigured(f"ECOS_TOKEN: after the dot comes the name of an instance: {NAME_RULE}")
     seconds = whole_number(name, text[name], 1, LONGEST_REQUEST)
     url = url and re.sub(
         r"(?<!/)/mcp/?$", "", http_address("ECOS_URL", url, "https://ecos.example.org")

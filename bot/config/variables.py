@@ -68,7 +68,9 @@ VARIABLES: tuple[Variable, ...] = (
     Variable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
     Variable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
     Variable("ECOS_URL", "", "address of the bot for other machines"),
-    Variable("ECOS_TOKEN", "", "token of a reader, a worker or an agent"),
+    Variable(
+        "ECOS_TOKEN", "", "token of a reader, a worker or an agent; TOKEN.NAME for an instance"
+    ),
     Variable("ECOS_REQUEST_DEADLINE", "5", "seconds for a request to /rpc, with its retries"),
     Variable("ECOS_MCP_HOSTS", "", "hosts that /mcp accepts besides loopback and that of ECOS_URL"),
     Variable("ECOS_MCP_ORIGINS", "", "origins that /mcp accepts, for clients that send one"),

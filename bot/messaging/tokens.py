@@ -1,6 +1,5 @@
 """The tokens of readers and workers: what each allows, from the log, which holds only their hashes."""
 
-import re
 from collections.abc import Callable
 from hashlib import sha256
 from pathlib import Path
@@ -9,8 +8,10 @@ from secrets import token_hex
 from starlette.requests import Request
 
 from bot.config.folder import tokens_in
+from bot.config.messaging import INSTANCE_HEADER, NAME, NAME_RULE
 from bot.config.values import quoted
 from bot.errors import BrokenInvariant, Misconfigured, UserMistake
+from bot.frozen import replace
 from bot.log.history import START, Reading
 from bot.log.port import Log
 from bot.messaging.group import Group, commit
@@ -21,7 +22,6 @@ from bot.system.notifier import Notifier
 from bot.vocabulary import Index
 from bot.webhooks.request_body import Refused
 
-_NAME = re.compile(r"[A-Za-z0-9][\w.-]{0,39}", re.ASCII)
 KEY = "tokens"
 """Of all entries about tokens."""
 OPERATOR = Grant("(terminal)", everything=True)
@@ -88,10 +88,10 @@ class Tokens(Grants):
         raise UserMistake(f"there is no token {quoted(name)}; `ecos token list` shows them")
 
     def holder(self, token: str) -> Grant | None:
-        return self._grants.get(_digest(token))
+        return self._grants.get(_digest(token.partition(".")[0]))
 
     def caller(self, request: Request, from_terminal: Callable[[Request], bool]) -> Grant:
-        """Who sent ``request``. Raises Refused."""
+        """Who sent ``request``. An agent names its instance as ``TOKEN.NAME``, or in a header. Raises Refused."""
         scheme, _, token = request.headers.get("authorization", "").partition(" ")
         if scheme.lower() != "bearer":
             raise Refused(401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token")
@@ -100,7 +100,13 @@ class Tokens(Grants):
             raise Refused(
                 401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one"
             )
-        return grant or OPERATOR
+        if grant is None or not grant.agent:
+            return grant or OPERATOR
+        _, dot, name = token.strip().partition(".")
+        instance = name if dot else request.headers.get(INSTANCE_HEADER, "")
+        if instance and not NAME.fullmatch(instance):
+            raise Refused(400, f"{quoted(instance)} is no name for an instance: {NAME_RULE}")
+        return replace(grant, instance=instance)
 
     async def _change(self, change: TokenChanged) -> None:
         index = await commit(self._log, codec.encode(change, KEY))
@@ -128,10 +134,8 @@ def tokens_of_file(folder: Path) -> dict[str, Grant]:
 
 
 def check_name(name: str) -> None:
-    if not _NAME.fullmatch(name):
-        raise UserMistake(
-            f"{quoted(name)} is no name: use up to 40 letters, digits, '.', '-' and '_'"
-        )
+    if not NAME.fullmatch(name):
+        raise UserMistake(f"{quoted(name)} is no name: {NAME_RULE}")
 
 
 def _digest(token: str) -> str:

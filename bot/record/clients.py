@@ -10,7 +10,7 @@ from bot.vocabulary import Index, RepoId
 class Grant:
     """What a token allows: to read ``everything``, what a ``user`` sees or what a ``repository`` may name; or to take
     the jobs of ``queues``. ``stream``: its events are also published as a topic of their own. ``agent``: it has the
-    rights of the agent with this name.
+    rights of the agent with this name. ``instance``: the one that a request of an agent names; no token has one.
     """
 
     name: str
@@ -20,6 +20,7 @@ class Grant:
     queues: tuple[str, ...] = ()
     stream: bool = False
     agent: bool = False
+    instance: str = ""
 
 
 @kind("token-changed")

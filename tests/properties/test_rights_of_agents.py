@@ -21,8 +21,7 @@ from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.teams import offers, team_input
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools import backlog
-from bot.features.claims.tools import service as claim_service
+from bot.features.claims.tools import backlog, inbox
 from bot.features.links import handlers as meanings
 from bot.features.links.handlers import LinkCalled
 from bot.features.links.operations import LINK, Link
@@ -295,7 +294,7 @@ BUGS: dict[str, tuple[object, str, object]] = {
     ),
     "hidden work decides what is offered": (team_input, "may_know", lambda *_: True),
     "hidden offers are listed": (
-        claim_service,
+        inbox,
         "offers_to",
         lambda one: sorted(offers.OFFERS.of(one.state)),
     ),

@@ -9,6 +9,7 @@ from time import monotonic
 from typing import Any, NamedTuple, is_typeddict
 
 from bot.api.operation import Operation, Params, Result
+from bot.config.messaging import INSTANCE_HEADER
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.record.plain import from_plain
@@ -23,6 +24,13 @@ PAUSE = 0.2
 class Address:
     url: str
     token: str = field(repr=False)
+    instance: str = ""
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """Who calls."""
+        instance = {INSTANCE_HEADER: self.instance} if self.instance else {}
+        return {"authorization": f"Bearer {self.token}", **instance}
 
 
 class Answer(NamedTuple):

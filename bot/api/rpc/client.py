@@ -13,7 +13,7 @@ def http_client(address: Address, timeout: float | None = None) -> httpx.AsyncCl
     secure = urlsplit(address.url).scheme == "https"
     return httpx.AsyncClient(
         base_url=address.url,
-        headers={"authorization": f"Bearer {address.token}"},
+        headers=address.headers,
         timeout=timeout,
         verify=secure,  # loading the authorities takes 40 ms
         limits=httpx.Limits(keepalive_expiry=4),  # the server closes idle connections after 5 s

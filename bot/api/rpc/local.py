@@ -20,7 +20,7 @@ class LocalCaller(Caller):
             raise Unreachable(self.address, error, sent=False) from None
         fields = headers | {
             "host": parts.netloc,
-            "authorization": f"Bearer {self.address.token}",
+            **self.address.headers,
             "content-length": str(len(body)),
         }
         http = h11.Connection(h11.CLIENT)

@@ -203,7 +203,11 @@ def _title(one: Result) -> str:
 
 
 def _status(one: Result) -> str:
-    words = [one[name] for name in ("item", "status", "holder", "pull_request") if one.get(name)]
+    words = [
+        one[name]
+        for name in ("item", "status", "holder", "instance", "pull_request")
+        if one.get(name)
+    ]
     if not one.get("status") and one.get("reasons"):
         words += [one["work_status"], "; ".join(one["reasons"])]
     words += [f"token {one['token']}"] if "token" in one else []

@@ -12,6 +12,7 @@ from bot.api.operation import Operation, Params, Result
 from bot.api.rpc.caller import Address
 from bot.api.rpc.local import LocalCaller
 from bot.cli.client import local_bot
+from bot.cli.client.worktree import worktree_name
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import EcosError, Misconfigured, UserMistake
@@ -28,7 +29,9 @@ def address(environment: Mapping[str, str]) -> Address:
             "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
         )
     url = given.url or local_bot.address(environment)
-    return Address(url, given.token or local_bot.token(environment))
+    if not given.token:
+        return Address(url, local_bot.token(environment))
+    return Address(url, given.token, worktree_name())
 
 
 def client(environment: Mapping[str, str]) -> "Client":

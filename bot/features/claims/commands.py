@@ -12,7 +12,7 @@ from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
 from bot.features.claims.rules import LONGEST, act, forbidden, hindrances
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
@@ -159,6 +159,8 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     if not right.covers(Permission.TRIAGE):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
     by, claim = holder_of(speaker, state), CLAIMS.of(state).get(item)
+    if claim and claim.holder.has_name_of(by):  # a comment names no instance
+        by = replace(by, instance=claim.holder.instance)
     token = claim.token if claim and claim.holder.is_same(by) else None
     duration = command.duration if isinstance(command, Claim) else None
     if duration and duration > LONGEST:

@@ -32,7 +32,7 @@ def _changes(step: Transition) -> Iterator[Change]:
                 path.item,
                 path.blocker,
                 data,
-                inbox=holder,
+                inbox=claim.holder.inbox,
                 also=path.repos,
                 unless_all=unless,
             )
@@ -50,12 +50,14 @@ def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
         case ItemClaimed():
             yield Change(CHANGED, item, data=data | {"status": Stage.CLAIMED.value})
         case ClaimStaged(_, status) | ClaimEnded(_, status):
-            inbox = None if status in (Stage.DONE, End.RELEASED) else data["holder"]
+            inbox = None if status in (Stage.DONE, End.RELEASED) else claim.holder.inbox
             yield Change(CHANGED, item, data=data | {"status": status.value}, inbox=inbox)
         case HolderAddressed(_, origin, login):
             data |= {"by": login, "comment": anchor(origin.comment)}
             pull = None if origin.item == item else origin.item
-            yield Change(REVIEWED if pull else COMMENTED, item, pull, data, inbox=data["holder"])
+            yield Change(
+                REVIEWED if pull else COMMENTED, item, pull, data, inbox=claim.holder.inbox
+            )
 
 
 def _offers(step: Transition) -> Iterator[Change]:

@@ -1,6 +1,6 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.claims import activity, expiry, filing, rules, transfer, writes
+from bot.features.claims import activity, expiry, filing, instances, rules, transfer, writes
 from bot.features.claims.commands import MEANINGS, ROWS
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, NOTES
@@ -13,7 +13,7 @@ from bot.state.feature_tables.claims import HOLDING
 CLAIMING = Feature(
     rows=ROWS,
     meanings=MEANINGS,
-    folds=(*FOLDS, filing.FOLD, *offers.FOLDS),
+    folds=(*FOLDS, filing.FOLD, instances.FOLD, *offers.FOLDS),
     tables=(
         *HOLDING,
         NOTES,
@@ -25,11 +25,18 @@ CLAIMING = Feature(
         offers.ROUNDS,
     ),
     wordings=WORDINGS,
-    sentences=(*SENTENCES, *filing.SENTENCES, *offers.SENTENCES),
+    sentences=(*SENTENCES, *filing.SENTENCES, instances.SENTENCE, *offers.SENTENCES),
     writes=(*writes.WRITES, filing.WRITE),
     kept=(writes.KEPT,),
     receipts=(filing.RECEIPT,),
-    rules=(rules.called, activity.noticed, expiry.checked, offers.changed, transfer.copied),
+    rules=(
+        instances.moved,
+        rules.called,
+        activity.noticed,
+        expiry.checked,
+        offers.changed,
+        transfer.copied,
+    ),
     needs=(activity.NEEDS, transfer.NEEDS),
     works=(expiry.ClaimWatcher,),
     last_rules=(writes.due,),

@@ -95,7 +95,7 @@ def _is_person(call: WorkCalled) -> bool:
 
 
 def holds(call: WorkCalled, claim: Claim | None) -> bool:
-    return claim is not None and claim.holder.is_same(call.by) and claim.token == call.token
+    return claim is not None and claim.holder.has_name_of(call.by) and claim.token == call.token
 
 
 def _facts(

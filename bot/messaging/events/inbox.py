@@ -29,7 +29,7 @@ _ADVICE = {
 def holder_of(grant: Grant) -> str:
     """Raises UserMistake."""
     if grant == OPERATOR or grant.agent:
-        return grant.name if grant.agent else str(TERMINAL)
+        return (Holder(grant.name, instance=grant.instance) if grant.agent else TERMINAL).inbox
     if grant.user is None:
         raise UserMistake("only the token of an agent or of a user has an inbox")
     return str(Holder(login=grant.user.login))
@@ -54,7 +54,8 @@ async def unread(
     if (await _first(before) != await _first(reader)) if after else events:
         with suppress(Outage):  # they may then show these events again
             await log.append([codec.encode(InboxRead(holder, *reader.position), f"inbox:{holder}")])
-    feed.store.see(holder, reader.position)
+    if reader.position != before.position:
+        feed.store.see(holder, reader.position)
     return [*map(brief, events[:MOST])], more
 
 

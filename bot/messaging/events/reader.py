@@ -1,6 +1,7 @@
 """One reader's place in the feed, and the events after it that this reader wants and may see."""
 
 import asyncio
+from collections.abc import Sequence
 from dataclasses import dataclass
 from sys import maxsize
 
@@ -12,6 +13,7 @@ from bot.messaging.events.event import Event
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.record import ID_LENGTH, Position, Record
 from bot.record.clients import Grant
+from bot.state.events import Change
 from bot.vocabulary import Index, RepoId
 
 BEGINNING, NOW = "0", "now"
@@ -53,13 +55,23 @@ class Reader:
 
     async def read(self) -> list[Event]:
         """The next events; none if there are no more at present."""
-        while records := self.feed.store.after(self.position):
+        while records := self._records():
             events = [event for one in records if (event := await self._event(one))]
             self.position = records[-1].position
             if events:
                 return events
             await asyncio.sleep(0)
         return []
+
+    def _records(self) -> Sequence[Record]:
+        if self.holder is None:
+            return self.feed.store.after(self.position)
+        return self.feed.store.of_inboxes(self.position, self.holder, self.grant.name)
+
+    def _is_in_inbox(self, change: Change) -> bool:
+        """What is for an agent and about no holder, such as an offer, is for each of its instances."""
+        shared = self.grant.instance and "holder" not in change.data
+        return change.inbox in (self.holder, self.grant.name if shared else self.holder)
 
     def _position(self, cursor: str) -> Position:
         if len(cursor) == ID_LENGTH and cursor.isascii():
@@ -92,7 +104,7 @@ class Reader:
     async def _event(self, record: Record) -> Event | None:
         change = record.change
         ends = (change.item.repo, (change.other or change.item).repo)
-        if self.holder is not None and change.inbox != self.holder:
+        if self.holder is not None and not self._is_in_inbox(change):
             return None
         if self.types and change.type not in self.types:
             return None

@@ -22,15 +22,19 @@ VERSION = 1
 
 _REPO = "json_extract(CAST(record AS TEXT), '$.item.repository_id')"
 _TYPE = "json_extract(CAST(record AS TEXT), '$.change.type')"
+_INBOX = "json_extract(CAST(record AS TEXT), '$.change.inbox')"
 _SCHEMA = f"""
 CREATE TABLE IF NOT EXISTS events (
     idx INTEGER, nth INTEGER, id TEXT UNIQUE, record BLOB, PRIMARY KEY (idx, nth)) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS events_by_topic ON events ({_REPO}, {_TYPE}, idx, nth);
+CREATE INDEX IF NOT EXISTS events_by_inbox ON events ({_INBOX}, idx, nth) WHERE {_INBOX} IS NOT NULL;
 CREATE TABLE IF NOT EXISTS progress (one INTEGER PRIMARY KEY, idx INTEGER, digest TEXT);
 CREATE TABLE IF NOT EXISTS inboxes (holder TEXT PRIMARY KEY, idx INTEGER, nth INTEGER) WITHOUT ROWID;
 """
 _AFTER = "SELECT record FROM events WHERE (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"
 _BEFORE = "SELECT record FROM events WHERE (idx, nth) < (?, ?) ORDER BY idx DESC, nth DESC LIMIT ?"
+_OF_INBOXES = f"""SELECT record FROM events INDEXED BY events_by_inbox
+    WHERE {_INBOX} IN (?, ?) AND {_INBOX} IS NOT NULL AND (idx, nth) > (?, ?) ORDER BY idx, nth LIMIT ?"""  # noqa: S608 constants
 _SELECTED = f"""SELECT record FROM events WHERE (idx, nth) IN (
     SELECT idx, nth FROM events INDEXED BY events_by_topic
     WHERE {_REPO} IN (SELECT value FROM json_each(?)) AND {_TYPE} IN (SELECT value FROM json_each(?))
@@ -75,6 +79,11 @@ class Store:
     def before(self, position: Position) -> tuple[Record, ...]:
         """The previous records, the newest first."""
         return self._page(_BEFORE, position)
+
+    def of_inboxes(self, after: Position, first: str, second: str) -> list[Record]:
+        """The next records for either inbox, the oldest first. It reads no others."""
+        rows = self._db.run(_OF_INBOXES, first, second, *after, BATCH)
+        return [codec.load(Record, row[0]) for row in rows]
 
     def selected(
         self, before: Position, repos: Iterable[RepoId], types: Iterable[str], limit: int

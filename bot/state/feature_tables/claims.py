@@ -29,16 +29,30 @@ CLOSING = Duration(60_000)
 
 @dataclass(frozen=True, slots=True)
 class Holder:
-    """An ``agent``, or else a ``user``. ``login``: the account from which its comments and pushes come, if any."""
+    """An ``agent``, or else a ``user``. ``login``: the account from which its comments and pushes come, if any.
+
+    ``instance``: one of several processes with the agent's token. It has claims and an inbox of its own. All else
+    belongs to the agent, whose name ``str`` gives.
+    """
 
     agent: str = ""
     login: str = ""
     user: UserId = UserId(0)
+    instance: str = ""
 
     def __str__(self) -> str:
         return self.agent or f"@{self.login}"
 
+    @property
+    def inbox(self) -> str:
+        """The name of its inbox, for ``Change.inbox``."""
+        return f"{self}/{self.instance}" if self.instance else str(self)
+
     def is_same(self, other: "Holder") -> bool:
+        return self.has_name_of(other) and self.instance == other.instance
+
+    def has_name_of(self, other: "Holder") -> bool:
+        """Whether both are the same person, or instances of the same agent."""
         return (self.agent, self.user) == (other.agent, other.user)
 
     def has_account(self, login: str) -> bool:

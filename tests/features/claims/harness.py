@@ -83,7 +83,8 @@ class AgentHarness(ReplicaHarness):
     def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         while isinstance(arguments, tools.Inbox) and self.feed.behind:
             self.feed._advance()
-        grant = OPERATOR if who == "terminal" else Grant(who, agent=True)
+        name, _, instance = who.partition("/")
+        grant = OPERATOR if who == "terminal" else Grant(name, agent=True, instance=instance)
         with self._life._events.running():
             task = asyncio.create_task(self.request(grant, arguments))
         self._life._events.turn()

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from functools import partial
 
 from bot.api.arguments import Outcome, checked, success
-from bot.api.caller import Caller
+from bot.api.caller import Caller, claims_of
 from bot.api.calls import Calls
 from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
@@ -29,7 +29,7 @@ from bot.work.order import Selection
 from bot.work.texts import reasons_words
 
 MOST_CLAIMS = 20
-"""That one agent works on at a time; those in review do not count."""
+"""That one agent works on at a time, with all its instances; those in review do not count."""
 FILING_LOOKS, FILING_PAUSE = 25, 0.1
 """How often, and with how many seconds between, `discovered` looks for the number of its issue."""
 SAME_NAME = (
@@ -65,8 +65,12 @@ class ClaimTools:
         self, caller: Caller, item: IssueId, lasting: Duration | None
     ) -> Outcome | WorkRefused:
         others = [one for one, claim in caller.claims().items() if claim.until]
-        if caller.holder != TERMINAL and len(others) >= MOST_CLAIMS:
-            raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; `inbox` lists them")
+        of_agent = claims_of(caller.holder.agent, caller.state).values()
+        if caller.holder != TERMINAL and sum(bool(one.until) for one in of_agent) >= MOST_CLAIMS:
+            where = (
+                "`inbox` lists them" if len(others) >= MOST_CLAIMS else "other instances have some"
+            )
+            raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; {where}")
         cause = await self._decide(
             caller, WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
         )
