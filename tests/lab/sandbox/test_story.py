@@ -182,7 +182,8 @@ def test_the_documented_story_is_one() -> None:
 EVERYTHING = """
   - {at: 2026-03-02, by: anna, open: gerivdb/WAZAA, title: New, as: new}
   - {at: 2026-03-02, by: anna, open-pull: gerivdb/WAZAA, title: A change, as: change}
-  - {at: 2026-03-02, by: tom, review: change, body: Fine, as: judged}
+  - {at: 2026-03-02, by: tom, review: change, body: Fine, verdict: approved, as: judged}
+  - {at: 2026-03-02, by: anna, dismiss: judged}
   - {at: 2026-03-02, by: tom, edit: judged, body: Better}
   - {at: 2026-03-02, by: tom, review-comment: change, body: "Why?", as: asked}
   - {at: 2026-03-02, by: tom, edit: asked, body: "Why so?"}
@@ -195,6 +196,8 @@ EVERYTHING = """
   - {at: 2026-03-02, by: anna, rerun: change, check: gate}
   - {at: 2026-03-02, by: anna, rerun: change}
   - {at: 2026-03-02, by: anna, workflow: WAZAA, name: lint, conclusion: failure, pull: change}
+  - {at: 2026-03-02, by: anna, check-run: WAZAA, name: types, conclusion: failure, summary: Two}
+  - {at: 2026-03-02, by: anna, status: WAZAA, name: ci/build, state: error, pull: change}
   - {at: 2026-03-02, by: anna, queue: [change]}
   - {at: 2026-03-02, by: anna, unqueue: change}
   - {at: 2026-03-02, by: anna, unrequire: WAZAA, check: gate}
@@ -263,6 +266,7 @@ def test_every_keyword_of_a_story_can_be_played(observer: GitHubObserver | None)
         *told
     }
     assert {"merge_group.checks_requested", "merge_group.destroyed", "push.None"} <= {*told}
+    assert {"status.None", "pull_request_review.dismissed"} <= {*told}
     assert {"pull_request.synchronize", "workflow_run.completed"} <= {*told}
     assert {"repository.unarchived", "repository.deleted"} <= set(told)
     assert {"installation.suspend", "installation.unsuspend"} <= set(told)
