@@ -3,6 +3,7 @@
 from functools import cache
 
 from bot.features.adoption.feature import ADOPTION
+from bot.features.approvals.feature import APPROVING
 from bot.features.awareness.feature import AWARENESS
 from bot.features.branches.feature import MERGES
 from bot.features.checks.feature import CHECKS
@@ -35,6 +36,7 @@ FEATURES: tuple[Feature, ...] = (
     UNDO,
     CONFIG_FILES,
     CLAIMING,
+    APPROVING,
     SHARING,
     AWARENESS,
     SUGGESTIONS,

@@ -36,6 +36,10 @@ class ItemRow(TypedDict, total=False):
 
     item: str | None
     title: str | None
+    origin: str
+    approved_by: str
+    labels: list[str]
+    url: str
     why: str
     status: str | None
     holder: str | None

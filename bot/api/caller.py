@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from immutables import Map
 
 from bot.api.arguments import ItemRow
-from bot.api.passage import Passage, TextOrigin
+from bot.api.passage import Passage, TextOrigin, least_trusted
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.messaging.access import Access
@@ -15,15 +15,14 @@ from bot.orchestrator.inputs import command_answer, name_lookup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
 from bot.record.link import Provenance
-from bot.record.observed import STAND_IN
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.agents import bot_works_in
+from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Claim, Holder, taken
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
-from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId, UserId
+from bot.vocabulary import Instant, IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.work.status import Work
 from bot.work.texts import reason_words
 
@@ -105,38 +104,53 @@ class Caller:
         return Passage(words, writer.login, origin, readable=origin != "outsider")
 
     async def comment(
-        self, item: IssueId, words: str | None, author: Actor, at: Instant
+        self, item: IssueId, words: str | None, author: Actor, at: Instant, *editors: Actor
     ) -> Passage:
-        """A comment or review at ``item`` that was created ``at`` this time. Others may have edited it."""
-        return await self.passage(words, author, item.repo)
+        """A comment or review at ``item`` that was created ``at`` this time, with ``editors`` that the log may lack.
+
+        It has the origin of its least trusted writer. An editor makes it unreadable only with ``skip_unreadable``.
+        """
+        passage = await self.passage(words, author, item.repo)
+        others = (*bot_editors(item, at, self.state), *editors)
+        origins = [await self._origin(editor, item.repo) for editor in others]
+        origin = least_trusted(passage.origin, *origins)
+        withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
+        return replace(passage, origin=origin, readable=passage.readable and not withheld)
 
     async def passages(self, item: IssueId) -> tuple[Passage, Passage]:
         """The title and the body of a known item."""
-        snapshot = self.state.items[item]
-        body = await self.passage(self.words(snapshot.body) or "", snapshot.author, item.repo)
+        # Both are from one state, so that an edit during the wait for GitHub is not taken for approved.
+        snapshot, approval = self.state.items[item], approval_of(item, self.state)
+        body = await self.comment(
+            item, self.words(snapshot.body) or "", snapshot.author, DESCRIPTION
+        )
+        if approval is not None and body.origin != "maintainer":
+            body = replace(body, readable=True, approved_by=approval.by.login)
         return replace(body, source=self.words(snapshot.title), markdown=False), body
 
     async def _origin(self, author: Actor, repo: RepoId) -> TextOrigin:
-        """What ecos itself files or posts, it does for an agent."""
-        state = self.state
         if author.bot or not author.login:
-            own = author.id in (STAND_IN, state.app and state.app.user)
-            return "agent" if own or bot_works_in(author, repo, state) else "outsider"
+            return "agent" if is_agent(author, repo, self.state) else "outsider"
         try:
             role = await self.access.role(author, repo)
         except Outage:
             return "outsider"
         return "maintainer" if role.covers(Permission.TRIAGE) else "outsider"
 
-    async def trusts(self, author: Actor, repo: RepoId) -> bool:
-        return await self._origin(author, repo) != "outsider"
-
-    async def titled(self, item: IssueId) -> ItemRow:
-        """The title is null if the agent may not read it."""
-        if item not in self.state.items:
-            return {"item": str(self.name(item)), "title": None}
-        title, _ = await self.passages(item)
-        return {"item": str(self.name(item)), "title": title.text()}
+    async def titled(self, item: IssueId, title: Passage | None = None) -> ItemRow:
+        """With its address and an issue's labels. The title is null if the agent may not read it."""
+        row: ItemRow = {"item": str(self.name(item)), "title": None}
+        if (snapshot := self.state.items.get(item)) is None:
+            return row
+        title, is_issue = title or (await self.passages(item))[0], snapshot.kind is ItemKind.ISSUE
+        row |= {"title": title.text(), "origin": title.origin}
+        if title.approved_by:
+            row["approved_by"] = title.approved_by
+        if is_issue and (labels := await self.access.labels.of(item)) is not None:
+            row["labels"] = labels
+        path = str(self.name(item)).replace("#", "/issues/" if is_issue else "/pull/")
+        row["url"] = f"{self.ports.pages}/{path}"
+        return row
 
     def status(self, item: IssueId, work: Work | None = None) -> ItemRow:
         """Who has ``item``, without the token."""

@@ -9,6 +9,13 @@ TextOrigin = Literal["maintainer", "agent", "outsider"]
 """A person with triage rights, an agent, or anybody else."""
 
 
+_LEAST_TRUSTED_FIRST: tuple[TextOrigin, ...] = ("outsider", "agent", "maintainer")
+
+
+def least_trusted(*origins: TextOrigin) -> TextOrigin:
+    return min(origins, key=_LEAST_TRUSTED_FIRST.index)
+
+
 class PassageRow(TypedDict):
     """``text`` is null if the agent may not read it."""
 
@@ -19,13 +26,17 @@ class PassageRow(TypedDict):
 
 @dataclass(frozen=True, slots=True)
 class Passage:
-    """``source``: as it was written; ``None`` if it was erased. ``markdown``: it is no title, name or path."""
+    """``source``: as it was written; ``None`` if it was erased. ``markdown``: it is no title, name or path.
+
+    ``approved_by``: the person who vouched for it as it is now.
+    """
 
     source: str | None
     by: str
     origin: TextOrigin
     readable: bool
     markdown: bool = True
+    approved_by: str | None = None
 
     def cleaned(self) -> str | None:
         """Without what people do not see, even if it is not ``readable``. Give it only together with ``origin``."""

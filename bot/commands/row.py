@@ -1,5 +1,6 @@
 """The description of one command; the catalogue has one for each."""
 
+import re
 from collections.abc import Callable
 from enum import Enum
 from inspect import getfile
@@ -36,6 +37,7 @@ class Group(Enum):
     SETUP = "setup"
 
 
+_WORD_START = re.compile(r"(?<=[a-z])(?=[A-Z])")
 AnyCommand = TypeVar("AnyCommand", bound=Command)
 
 
@@ -79,7 +81,7 @@ class CommandSpec(Generic[AnyCommand]):
 
     @property
     def name(self) -> str:
-        return self.value.__name__.lower()
+        return _WORD_START.sub("-", self.value.__name__).lower()
 
     @property
     def shortest(self) -> str:
@@ -95,5 +97,7 @@ class CommandSpec(Generic[AnyCommand]):
         return self._text(f"more_{self.name}", language) if self.has_more else Markdown()
 
     def _text(self, name: str, language: Language) -> Markdown:
-        text: Callable[[], Markdown] = getattr(Texts(getfile(self.value))[language], name)
+        text: Callable[[], Markdown] = getattr(
+            Texts(getfile(self.value))[language], name.replace("-", "_")
+        )
         return text()

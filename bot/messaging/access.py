@@ -9,6 +9,7 @@ from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.github import reader
 from bot.github.port import GitHub
+from bot.messaging.label_names import LabelNames
 from bot.record.clients import Grant
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor
@@ -46,6 +47,7 @@ class Access:
     ) -> None:
         self.state = state
         self.github = github
+        self.labels = LabelNames(state, github, now)
         self._now = now
         self._trusted = trusted or TRUSTED
         self._room = asyncio.Semaphore(AT_ONCE)

@@ -142,7 +142,8 @@ def _ready_table(result: Result) -> None:
 
 
 def _counts(result: Result) -> str:
-    return ", ".join(f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
+    counts = (f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
+    return ", ".join(counts) + (f". {result['message']}" if "message" in result else "")
 
 
 def _ready(result: Result) -> Iterator[str]:
@@ -168,10 +169,11 @@ def _context(result: Result) -> Iterator[str]:
     from textwrap import indent  # noqa: PLC0415
 
     yield from _entry(result)
+    yield "  ".join((result["url"], *map(one_line, result.get("labels", ()))))
     if result["status"] or result.get("reasons"):
         yield _status(result)
     for name, entries in result.items():
-        if isinstance(entries, list) and entries and name != "reasons":
+        if isinstance(entries, list) and entries and name not in ("reasons", "labels", "decisions"):
             yield f"\n{name.replace('_', ' ').capitalize()}"
             yield from (indent(line, "  ") for one in entries for line in _entry(one))
     if result["left_out"]:
@@ -180,7 +182,9 @@ def _context(result: Result) -> Iterator[str]:
 
 
 def _entry(one: Result) -> Iterator[str]:
-    about = ", ".join(filter(None, (one.get("state"), one.get("by"), minute(one.get("at", "")))))
+    approval = f"approved by {one['approved_by']}" if "approved_by" in one else None
+    writer = (one.get("by"), one.get("origin"), approval)
+    about = ", ".join(filter(None, (one.get("state"), *writer, minute(one.get("at", "")))))
     if "session" in one:
         yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
     else:
@@ -199,7 +203,8 @@ def _why(one: Result) -> str:
 
 
 def _title(one: Result) -> str:
-    return one_line(one.get("title") or "[untrusted title]")
+    marked_as = f"[{one['origin']}] " if one.get("origin") in ("agent", "outsider") else ""
+    return marked_as + one_line(one["title"]) if one.get("title") else "[untrusted title]"
 
 
 def _status(one: Result) -> str:

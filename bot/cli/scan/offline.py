@@ -33,7 +33,7 @@ def ready_in(found: Opened, asked: tools.Ready) -> tools.ReadyList:
 
     async def answer() -> tools.ReadyList:
         unused = Solo(Memory(), ReplicaId("none"), wall_clock)
-        ports = Ports(wall_clock, found.history, unused, _NoGitHub())
+        ports = Ports(wall_clock, found.history, unused, _NoGitHub(), pages=found.pages)
         access = _Recorded(lambda: found.state, ports.github, wall_clock)
         return await ready(Backlog(), await caller_of(OPERATOR, access, ports), asked)
 

@@ -11,8 +11,10 @@ from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
 from bot.state.cycles import components, cycle_through
+from bot.state.feature_tables.approvals import awaits_approval
 from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, marked
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
+from bot.work.order import is_backlog
 from bot.work.plan import can_be_closed, progress
 from bot.work.status import Status, is_dropped
 
@@ -98,6 +100,16 @@ def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
         return None  # it never waited
     days, weight = (work.now - ended) // DAY, 1 + len(around.dependents)
     return Signal(Concern.UNBLOCKED, item, Instant(ended + GRACE), (last,), (days,), weight)
+
+
+def unapproved(item: IssueId, work: OpenWork) -> Signal | None:
+    if not awaits_approval(item, work.state) or not is_backlog(item, work.model):
+        return None
+    if work.has_worker(item) or _is_held(item, work):
+        return None
+    return Signal(
+        Concern.UNAPPROVED, item, work.since(item), weight=1 + len(work.around(item).dependents)
+    )
 
 
 def unowned(item: IssueId, work: OpenWork) -> Signal | None:

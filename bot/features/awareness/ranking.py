@@ -29,7 +29,8 @@ def signals(audience: Audience) -> list[Signal]:
     linked = {one for one in items if one in audience.state.links_of}
     parents = {one for item in linked for one in work.around(item).parents}
     found = _found(linked, planned, parents, work)
-    return _ranked((*found, *concerns.orphans(items, planned, work)), work)
+    unapproved = (concerns.unapproved(item, work) for item in items - linked)
+    return _ranked((*found, *unapproved, *concerns.orphans(items, planned, work)), work)
 
 
 def signals_of(master: IssueId, audience: Audience) -> list[Signal]:
@@ -53,6 +54,7 @@ def _found(
     yield from (concerns.closed_parent(one, work) for one in parents)
     for item in items:
         yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
+        yield concerns.unapproved(item, work)
     for item in planned:
         if item in work.masters:
             yield from (concerns.stalled_path(item, work), concerns.scope(item, work))
@@ -122,7 +124,7 @@ def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]
-    if signal.rule not in (Concern.STALE, Concern.ORPHAN, Concern.CLOSABLE):
+    if signal.rule not in (Concern.STALE, Concern.ORPHAN, Concern.CLOSABLE, Concern.UNAPPROVED):
         names = Markdown(", ").join(map(audience.name, evidence[:NAMED]))
         rest = signal.figures[0] - NAMED if len(evidence) >= NAMED else 0
         values["names"] = say.some(names=names, rest=rest)

@@ -14,6 +14,7 @@ class Concern(StrEnum):
     DROPPED = "dropped"
     CRITICAL_PATH = "critical-path"
     UNBLOCKED = "unblocked"
+    UNAPPROVED = "unapproved"
     CLOSED_PARENT = "closed-parent"
     CLOSABLE = "closable"
     UNOWNED = "unowned"
@@ -26,6 +27,7 @@ FIGURES = {
     Concern.CIRCLE: ("others", "of_parts"),
     Concern.CRITICAL_PATH: ("waiting", "has_worker"),
     Concern.UNBLOCKED: ("days",),
+    Concern.UNAPPROVED: (),
     Concern.CLOSED_PARENT: ("parts",),
     Concern.DROPPED: ("dropped",),
     Concern.CLOSABLE: ("total",),

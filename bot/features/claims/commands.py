@@ -8,6 +8,7 @@ from bot.commands.canonical import duration_words, labels
 from bot.commands.canonical import item as item_words
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
@@ -175,8 +176,18 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     work = for_readers(state, speaker.repository.id if speaker.repository else None, situation.now)
     if refused := forbidden(call, work):
         return Answer(refused)
+    if call.verb is Verb.CLAIM and (barrier := _barrier(call, situation)):
+        return Answer(WorkBarred(item, barrier, by.agent))
     early = call.verb is Verb.CLAIM and hindrances(item, work)
     return Answer(ClaimedEarly(item) if early else None, done)
+
+
+def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
+    """For an agent's bot account. A decision sees only the claims of its item, so other capacities are not checked."""
+    state = situation.known.branch()
+    state.app = situation.observed.app  # a slice has none
+    barriers = Barriers(call.by, state)
+    return Barrier.PAUSED if barriers.capacity == 0 else barriers.at(call.item)
 
 
 def _reads(command: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:

@@ -3,6 +3,7 @@
 from functools import partial
 
 from bot.features.claims import facts
+from bot.features.claims.barriers import WorkBarred
 from bot.features.claims.filing import BUDGET
 from bot.features.claims.inbounds import (
     AgentChanged,
@@ -25,6 +26,7 @@ from bot.features.claims.teams.offers import offered_to
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.orchestrator.say.wording import day, minute
+from bot.state.model import State
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 from bot.work.order import COUNTED, Ranked, Selection, Sorted, open_items, sort_out
@@ -62,6 +64,29 @@ def refusal(
         reasons=reasons_words(reasons(message.item), name, language) if explains else "",
         most=BUDGET if message.reason is Reason.BUDGET else MOST_NOTES,
     )
+
+
+def barred(
+    message: WorkBarred, state: State, name: Name, language: Language = Language.ENGLISH
+) -> Markdown:
+    return TEXTS[language].barred(name=name(message.item), why=_barrier(message, state, language))
+
+
+def skipped(first: WorkBarred, count: int, names: list[Markdown], state: State) -> str:
+    """For ``count`` issues with the barrier of ``first``, of which ``names`` are the best."""
+    listed = ", ".join(map(str, names)) + (", …" if count > len(names) else "")
+    return f"Skipped {count} ({listed}): {_barrier(first, state, Language.ENGLISH)}"
+
+
+def _barrier(message: WorkBarred, state: State, language: Language) -> Markdown:
+    label = state.policy.agent_rules.label or ""
+    return TEXTS[language].barrier(barrier=message.barrier.value, agent=message.agent, label=label)
+
+
+def _barred(message: WorkBarred, audience: Audience) -> str:
+    if not audience.readable(message.item):
+        return TEXTS[audience.language].gone()
+    return barred(message, audience.state, audience.name, audience.language)
 
 
 def early(item: IssueId, work: Work, name: Name, language: Language = Language.ENGLISH) -> Markdown:
@@ -114,6 +139,7 @@ def _marks(fact: facts.MarksObserved, log: LogText) -> str:
 WORDINGS = (
     MessageRenderer(ReadyShown, _ready_shown),
     MessageRenderer(WorkRefused, _refused),
+    MessageRenderer(WorkBarred, _barred),
     MessageRenderer(
         ClaimedEarly, lambda message, to: early(message.item, to.work, to.name, to.language)
     ),

@@ -147,7 +147,7 @@ class Window:
 
 def hooks_of(thread: Thread, window: Window) -> list[Hook]:
     """An edit of the body comes first, so that no other payload shows the new text as its author's."""
-    first = [*_text(thread, window)]
+    first = [*_text(thread, window), *_renamings(thread)]
     acts = [*_closing(thread, window), *_marks(thread)]
     comments = [_comment(thread, comment, window) for comment in thread.comments]
     return [*first, *sorted([*comments, *acts], key=lambda hook: hook.at)]
@@ -234,6 +234,23 @@ def _text(thread: Thread, window: Window) -> Iterator[Hook]:
         yield _of_item(thread, "opened", read.created_at, opened)
     elif thread.differs.body and editor is not None:
         yield _of_item(thread, None, read.updated_at, rewritten)
+
+
+def _renamings(thread: Thread) -> Iterator[Hook]:
+    """If the body may have changed too, a person's renaming counts as the author's: all have the item's last time,
+    so the edit of the body would pass for that person's.
+    """
+    for event in thread.events:
+        if event.read.event == "renamed":
+            by = event.json.get("actor") or {}
+            mixed = (thread.new or thread.differs.body) and by.get("type") != "Bot"
+            payload = {
+                "action": "edited",
+                "sender": thread.item.json.get("user") if mixed else by or None,
+            }
+            yield _of_item(
+                thread, f"event/{event.read.id}", instant(event.read.created_at), payload
+            )
 
 
 def _closing(thread: Thread, window: Window) -> Iterator[Hook]:

@@ -36,6 +36,7 @@ class Ports:
     ``session`` reads a session with its document, and may raise Outage. Without it, only the log has notes.
     ``machine``: the machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept.
     ``as_user``: ``github`` has a user's token. ``attributed`` does to a webhook what ``Attributed`` does to an answer.
+    ``pages``: the address of GitHub's web pages.
     """
 
     now: Callable[[], Instant]
@@ -50,3 +51,4 @@ class Ports:
     machine: Callable[[], Instant] | None = None
     as_user: bool = False
     attributed: Callable[[bytes], bytes] = lambda payload: payload
+    pages: str = "https://github.com"

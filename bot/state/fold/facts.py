@@ -30,6 +30,7 @@ from bot.record.link import (
 from bot.registry import Registry, derived
 from bot.state import deliveries, graph, imports, keys, tables
 from bot.state.feature_tables import commands_run, plans
+from bot.state.feature_tables.approvals import Edit, note_edit
 from bot.state.fold import away, moves
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
 from bot.state.pending import Mistaken
@@ -91,6 +92,8 @@ def _observe_item(branch: State, fact: ItemObserved, index: Index, now: Instant)
         branch.since = branch.since.set(item.id, item.updated_at)
     elif before is None and item.state is ItemState.OPEN:
         branch.since = branch.since.set(item.id, item.created_at)
+    if before is not None and (before.title, before.body) != (item.title, item.body):
+        note_edit(branch, item.id, Edit(item.updated_at), index)
     branch.items = branch.items.set(item.id, item)
     if item.state is not ItemState.OPEN and item.id in branch.heads:
         branch.heads = branch.heads.delete(item.id)

@@ -7,12 +7,13 @@ from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
 
+from bot.features.claims.barriers import policy_barrier, required_skills, skill_names
 from bot.features.claims.teams.fit import MOST_TASKS
 from bot.features.claims.teams.model import Distances, Task, Worker
 from bot.features.claims.teams.offers import ALL_WORK, OFFERS, offered_to
 from bot.record.policy import TOP_LEVEL, Profile
-from bot.state.feature_tables.agents import PROFILES, profiles
-from bot.state.feature_tables.claims import CLAIMS, MARKS, deciding_pull, marked
+from bot.state.feature_tables.agents import profiles
+from bot.state.feature_tables.claims import CLAIMS, MARKS, deciding_pull
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.state.visibility import may_know
@@ -43,8 +44,7 @@ class TeamInput:
     def __init__(self, state: State, candidates: Sequence[Candidate], *plans: IssueId) -> None:
         self._state, self.candidates = state, candidates
         self._seen_by = cache(lambda sees: Work(state, sees.__contains__))
-        named = (*state.policy.profiles, *PROFILES.of(state).values())
-        self.names = {digest(skill): skill for one in named for skill, _ in one.skills}
+        self.names = skill_names(state)
         self.scopes = {plan: _scope(plan, state) for plan in plans}
         within = set[IssueId]().union(*self.scopes.values())
         ready = [one for one in _ready(state) if one.item in within]
@@ -63,14 +63,15 @@ class TeamInput:
 
     def _task(self, name: str, rank: int) -> Task:
         state, item = self._state, self.items[name]
-        marks = marked(item, state).marks
-        skills = frozenset((*marks.skills, *(one for one in marks.labels if one in self.names)))
+        skills = required_skills(item, self.names, state)
         barred = frozenset(
             one.profile.name
             for one in self.candidates
             if item.repo in one.sees
             if item in one.released or self._seen_by(one.sees).status(item) is not Status.READY
         )
+        if policy_barrier(item, state):
+            barred |= {one.profile.name for one in self.candidates if one.profile.name[0] != "@"}
         return Task(name, str(item.repo), skills, rank, offered_to(item, state), barred)
 
     def distances(self) -> Distances:

@@ -40,7 +40,14 @@ class Ready(Arguments, frozen=True):
     without_label: WithoutLabels = ()
 
 
-class ReadyList(TypedDict):
+class _Skipped(TypedDict, total=False):
+    """If the policy keeps ready issues from the agent: how many for each barrier, and what a person can do."""
+
+    skipped: dict[str, int]
+    message: str
+
+
+class ReadyList(_Skipped):
     ok: bool
     taken: list[ItemRow]
     counts: dict[str, int]
@@ -58,10 +65,11 @@ class Next(Arguments, frozen=True):
 
 
 class NextOutcome(Outcome, total=False):
-    """If nothing is ready: how many issues are ``taken`` and ``blocked``."""
+    """If nothing is ready: how many issues are ``taken`` and ``blocked``, and ``skipped`` for each barrier."""
 
     taken: int
     blocked: int
+    skipped: dict[str, int]
 
 
 class Claim(Arguments, frozen=True):
@@ -73,7 +81,7 @@ class Claim(Arguments, frozen=True):
 
 
 class Context(Arguments, frozen=True):
-    """Read an issue with its plan, blockers, decisions, notes and pull requests."""
+    """Read an issue with its plan, blockers, comments, notes and pull requests."""
 
     item: Item
     size: Annotated[

@@ -9,10 +9,12 @@ from operator import itemgetter
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
+from bot.features.claims.barriers import Barrier, Barriers
 from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.screening import Screening, explained
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
@@ -37,12 +39,22 @@ class Backlog:
 
     def __init__(self) -> None:
         self._boards: dict[frozenset[RepoId], Board] = {}
+        self.screening = Screening()
         self._asked = Counter[IssueId]()
         self._released: dict[str, deque[IssueId]] = {}
 
     def sorted(self, caller: Caller, plan: IssueId | None, wanted: Selection) -> Sorted:
         """Use it before the next ``await``."""
         return wanted.of(self._board(caller).sorted(plan), caller.state)
+
+    def screened(
+        self, caller: Caller, plan: IssueId | None, wanted: Selection
+    ) -> tuple[Sorted, dict[IssueId, Barrier]]:
+        """Like :meth:`sorted`, but the ready issues that the caller may not take are apart."""
+        backlog, barrier = self.sorted(caller, plan, wanted), self.screening.known(caller)
+        barriers = {rank.item: its for rank in backlog.ready if (its := barrier(rank.item))}
+        allowed = [rank for rank in backlog.ready if rank.item not in barriers]
+        return Sorted(allowed, backlog.others), barriers
 
     def work(self, caller: Caller) -> Work:
         return self._board(caller).work
@@ -59,8 +71,11 @@ class Backlog:
         skipped, offers = {*self.released(caller.holder.agent), *tried}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
+        barrier = self.screening.known(caller)
         for one in self._board(caller).sorted(plan).ready:
             if one.item in self._asked or one.item in skipped or not wanted.has(one.item, state):
+                continue
+            if barrier(one.item):
                 continue
             offer = offers.get(one.item)
             if (offer is None and not own) or (offer is not None and offer.worker == name):
@@ -108,18 +123,24 @@ class Backlog:
 
 async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.ReadyList:
     """It only reads, so it also answers from the data folder of a scan."""
-    found, claims = backlog.sorted(caller, *await scope(caller, asked)), CLAIMS.of(caller.state)
+    plan, wanted = await scope(caller, asked)
+    candidates = backlog.sorted(caller, plan, wanted).ready
+    await backlog.screening.learn(caller, (rank.item for rank in candidates))
+    (found, barriers), claims = backlog.screened(caller, plan, wanted), CLAIMS.of(caller.state)
     free, counts = [*found.ready], found.counts()
     if own := {*offers_to(caller)}:
         free.sort(key=lambda one: one.item not in own)
     work = backlog.work(caller)
     held = nsmallest(asked.limit, found.having(*TAKEN), key=lambda one: (one not in claims, one))
-    return {
+    listed: tools.ReadyList = {
         "ok": True,
         "taken": [caller.status(one, work) for one in held],
         "counts": counts,
         "ready": await asyncio.gather(*(described(caller, rank) for rank in free[: asked.limit])),
     }
+    if barriers:
+        listed["skipped"], listed["message"] = explained(caller, barriers)
+    return listed
 
 
 async def scope(
@@ -154,9 +175,10 @@ async def offered(caller: Caller, item: IssueId) -> ItemRow:
 def offers_to(caller: Caller) -> list[IssueId]:
     """Those that it can take now."""
     state, work = caller.state, caller.work()
+    barriers = Barriers(caller.holder, state)
     return sorted(
         item
         for item, offer in OFFERS.of(state).items()
         if offer.worker == str(caller.holder) and item.repo in caller.works
-        if work.status(item) is Status.READY and not obstacle(item, state)
+        if work.status(item) is Status.READY and not obstacle(item, state) and not barriers.at(item)
     )

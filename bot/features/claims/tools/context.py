@@ -11,11 +11,13 @@ from bot.api.fitting import fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
-from bot.github import listing, reader
-from bot.github.listing import CommentRead
+from bot.github import changes, reader
+from bot.github.changes import ChangedComment
+from bot.github.objects import NOBODY, actor, instant
 from bot.github.port import Call
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
+from bot.record.snapshots import Actor
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached
 
@@ -44,6 +46,7 @@ class _Collector:
     """``untrusted``: the texts of people without triage rights. ``left_out``: how many entries of each list."""
 
     caller: Caller
+    with_untrusted: bool
     untrusted: list[JsonObject] = field(default_factory=list)
     left_out: dict[str, int | str] = field(default_factory=dict)
 
@@ -51,39 +54,78 @@ class _Collector:
         caller, known = self.caller, self.caller.state.items.get(item)
         if known is None:
             return {"item": str(caller.name(item))}
-        entry: JsonObject = {"item": str(caller.name(item)), "by": known.author.login}
-        words = {"title": caller.words(known.title)}
-        if text:
-            words["text"] = caller.words(known.body) or ""
-        if await caller.trusts(known.author, item.repo):
-            return entry | {"state": known.state.value} | words
-        self.untrusted.append(entry | words)
-        return entry | {"state": known.state.value} | dict.fromkeys(words)
+        title, body = await caller.passages(item)
+        entry: JsonObject = {**await caller.titled(item, title), "by": known.author.login}
+        if not title.readable:
+            words = {"title": title.cleaned()} | ({"text": body.cleaned()} if text else {})
+            self.untrusted.append({key: entry[key] for key in ("item", "by", "origin")} | words)
+        return entry | {"state": known.state.value} | ({"text": body.text()} if text else {})
 
     async def items(self, name: str, items: Iterable[IssueId]) -> list[JsonObject]:
         listed = [*dict.fromkeys(items)]
         self.left_out[name] = len(listed[MOST:])
         return [await self.item(one) for one in listed[:MOST]]
 
-    async def decisions(self, item: IssueId) -> list[JsonObject]:
-        """The comments, the newest first, without those of ecos and mere commands."""
-        app, found = self.caller.state.app, list[JsonObject]()
+    async def comments(self, item: IssueId) -> list[JsonObject]:
+        """The newest first, without those of ecos and mere commands."""
+        app, readable = self.caller.state.app, list[JsonObject]()
         comments = [
-            one
-            for one in reversed(await self._comments(item))
-            if one.body and not (app and one.author.id == app.user)
-            if not one.body.startswith("/ecos ") or "\n" in one.body.strip()
+            comment
+            for comment in reversed(await self._comments(item))
+            if comment.body and not (app and actor(comment.user).id == app.user)
+            if not comment.body.startswith("/ecos ") or "\n" in comment.body.strip()
         ]
-        trusted = await asyncio.gather(
-            *(self.caller.trusts(one.author, item.repo) for one in comments)
+        editors = await self._editors(item, comments)
+        passages = await asyncio.gather(
+            *(
+                self.caller.comment(
+                    item,
+                    comment.body,
+                    actor(comment.user),
+                    instant(comment.created_at),
+                    *editors.get(comment.node_id, ()),
+                )
+                for comment in comments
+            )
         )
-        for one, trusts in zip(comments, trusted, strict=True):
-            entry = {"by": one.author.login, "at": timestamp(one.created_at), "text": one.body}
-            (found if trusts else self.untrusted).append(entry)
-        return found
+        for comment, passage in zip(comments, passages, strict=True):
+            row = passage.row(untrusted=self.with_untrusted)
+            entry = {**row, "at": timestamp(instant(comment.created_at))}
+            if row["text"] is None or row["text"].strip():
+                (readable if passage.readable else self.untrusted).append(entry)
+        return readable
 
-    async def _comments(self, item: IssueId) -> list[CommentRead]:
-        home, found = self.caller.state.repositories.get(item.repo), list[CommentRead]()
+    async def _editors(
+        self, item: IssueId, comments: list[ChangedComment]
+    ) -> dict[str, tuple[Actor]]:
+        """The bot that edited a comment last, by node id. The log lacks edits before the import, and the newest."""
+        home, editors = self.caller.state.repositories.get(item.repo), dict[str, tuple[Actor]]()
+        nodes = [one.node_id for one in comments if one.node_id and one.updated_at > one.created_at]
+        if home is None or home.installation is None:
+            return editors
+        for start in range(0, len(nodes), changes.MOST_NODES):
+            some = nodes[start : start + changes.MOST_NODES]
+            try:
+                call = changes.editors_call(home.installation, some)
+                edits = changes.read_editors(await self.caller.access.github.send(call))
+            except Outage:
+                editors |= dict.fromkeys(some, (NOBODY,))
+                continue
+            for node, edit in edits.items():
+                if edit and edit.by and edit.by["type"] == "Bot":
+                    editors[node] = (Actor(edit.by["id"], edit.by["login"], bot=True),)
+        return editors
+
+    async def notes(self, item: IssueId) -> list[JsonObject]:
+        caller, entries = self.caller, list[JsonObject]()
+        for note in reversed(NOTES.of(caller.state).get(item, ())):
+            if (words := caller.words(note.text)) is not None:
+                passage = await caller.passage(words, note.by, item.repo)
+                entries.append({**passage.row(), "at": timestamp(note.at)})
+        return entries
+
+    async def _comments(self, item: IssueId) -> list[ChangedComment]:
+        home, found = self.caller.state.repositories.get(item.repo), list[ChangedComment]()
         if home is None or home.installation is None:
             return found
         path = f"{reader.repository_path(home.snapshot.name)}/issues/{item.number}/comments"
@@ -91,7 +133,7 @@ class _Collector:
         try:
             for _ in range(PAGES):
                 outcome = await self.caller.access.github.send(call)
-                found += listing.read_comments(outcome)
+                found += reader.if_present(outcome, list[ChangedComment], "comments") or ()
                 if (onward := reader.next_page(call, outcome)) is None:
                     return found
                 call = onward
@@ -102,7 +144,11 @@ class _Collector:
 
 
 async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) -> JsonObject:
-    item, state, collect = caller.item(asked.item), caller.state, _Collector(caller)
+    item, state, collect = (
+        caller.item(asked.item),
+        caller.state,
+        _Collector(caller, asked.untrusted),
+    )
     ends = (
         (link, other_end(link, item))
         for link in state.links_at(item)
@@ -121,12 +167,8 @@ async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) 
         ],
         "blockers": await collect.items("blockers", (*work.awaited(item), *needed)),
         "pull_requests": await collect.items("pull_requests", pulls),
-        "decisions": await collect.decisions(item),
-        "notes": [
-            {"by": str(one.by), "at": timestamp(one.at), "text": words}
-            for one in reversed(NOTES.of(state).get(item, ()))
-            if (words := caller.words(one.text)) is not None
-        ],
+        "decisions": await collect.comments(item),
+        "notes": await collect.notes(item),
         **await sessions(
             caller, [*dict.fromkeys((item, *parents, *plans, *above))], asked.size, collect.left_out
         ),
@@ -134,4 +176,5 @@ async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) 
     }
     collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
-    return fitted(result, asked.size, LISTS, ("text", "title"))
+    result = fitted(result, asked.size, LISTS, ("text", "title"))
+    return result | {"comments": result["decisions"]}  # its older name; the size counts it once

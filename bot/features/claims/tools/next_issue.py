@@ -9,6 +9,7 @@ from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, scope
 from bot.features.claims.tools.durations import duration_of
+from bot.features.claims.tools.screening import explained, lack_of_room
 from bot.vocabulary import Duration, IssueId
 from bot.work.order import Selection
 
@@ -28,27 +29,37 @@ class NextIssue:
         self, caller: Caller, plan: IssueId | None, wanted: Selection, lasting: Duration | None
     ) -> tools.NextOutcome | None:
         tried = set[IssueId]()
-        while (best := self._backlog.best(caller, plan, wanted, tried)) is not None:
+        while not lack_of_room(caller) and (
+            best := self._backlog.best(caller, plan, wanted, tried)
+        ):
             tried.add(best.item)
             with self._backlog.asking(best.item):
                 row = await described(caller, best)  # first, so that GitHub delays no token
                 result = await self._take(caller, best.item, lasting)
-            if not isinstance(result, WorkRefused):
+            if not isinstance(result, WorkRefused) and result["ok"]:
                 return cast("tools.NextOutcome", {**row, **result})
         return None
 
     def _nothing_ready(
         self, caller: Caller, plan: IssueId | None, wanted: Selection
     ) -> tools.NextOutcome:
-        counts = self._backlog.sorted(caller, plan, wanted).counts()
+        allowed, barriers = self._backlog.screened(caller, plan, wanted)
+        counts = allowed.counts()
+        if room := lack_of_room(caller):
+            barriers |= {rank.item: room for rank in allowed.ready}
+            counts["ready"] = 0
         held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
         message = (
             f"Nothing is ready for {caller.holder}: {held} taken or given back, {blocked} blocked."
         )
-        return {
+        outcome: tools.NextOutcome = {
             "ok": False,
             "reason": "nothing-ready",
             "message": message,
             "taken": held,
             "blocked": blocked,
         }
+        if barriers:
+            outcome["skipped"], advice = explained(caller, barriers)
+            outcome["message"] += f" {advice}"
+        return outcome

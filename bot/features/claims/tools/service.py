@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Mapping
 from functools import partial
+from typing import cast
 
 from bot.api.arguments import Outcome, checked, success
 from bot.api.caller import Caller, claims_of
@@ -20,6 +21,7 @@ from bot.features.claims.tools.context import SessionsNear, context
 from bot.features.claims.tools.durations import MINUTE, duration_of
 from bot.features.claims.tools.inbox import inbox
 from bot.features.claims.tools.next_issue import NextIssue
+from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
 from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
@@ -58,8 +60,11 @@ class ClaimTools:
             renewal = WorkCalled(item, Verb.RENEW, caller.holder, Index(asked.token), lasting)
             return await self._answer(caller, renewal, "You still hold {}.")
         with self._backlog.asking(item):
+            row = await caller.titled(item)  # first, so that GitHub delays no token
             result = await self._take(caller, item, lasting)
-        return await self._refused(caller, result) if isinstance(result, WorkRefused) else result
+        if isinstance(result, WorkRefused):
+            return await self._refused(caller, result)
+        return cast("Outcome", {**row, **result})
 
     async def _take(
         self, caller: Caller, item: IssueId, lasting: Duration | None
@@ -71,9 +76,11 @@ class ClaimTools:
                 "`inbox` lists them" if len(others) >= MOST_CLAIMS else "other instances have some"
             )
             raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; {where}")
-        cause = await self._decide(
-            caller, WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
-        )
+        async with self._backlog.screening.turn(caller):
+            if barred := await self._backlog.screening.refusal(caller, item):
+                return barred
+            call = WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
+            cause = await self._decide(caller, call)
         if isinstance(cause, WorkRefused):
             return cause
         token = self._calls.token(cause, item)
@@ -97,6 +104,8 @@ class ClaimTools:
 
     async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
+        if barred := await unreadable(caller, item):
+            return barred
         pull = pull_for(caller, item, asked.pull_request)
         call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull)
         waits = pull or deciding_pull(item, caller.state)

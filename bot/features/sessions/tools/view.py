@@ -5,6 +5,7 @@ from collections.abc import Iterable
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
+from bot.api.passage import Passage
 from bot.errors import Outage
 from bot.features.sessions.yjs.service import Sessions, is_heard
 from bot.messaging.events.formats import timestamp
@@ -36,7 +37,9 @@ def head(caller: Caller, name: SessionId, session: Session) -> JsonObject:
 
 
 def entry(note: Note) -> JsonObject:
-    return {"id": note.id, "by": note.by, "at": timestamp(note.at), "text": note.text}
+    """Only agents, and people with triage rights, can write in a session."""
+    passage = Passage(note.text, note.by, "maintainer" if note.by[:1] == "@" else "agent", True)
+    return {"id": note.id, **passage.row(), "at": timestamp(note.at)}
 
 
 def body(contents: Contents, joined: list[str], present: set[str], size: int) -> JsonObject:
@@ -52,7 +55,8 @@ def body(contents: Contents, joined: list[str], present: set[str], size: int) ->
         "participants": [{"name": one, "present": one in present} for one in names],
         "tasks": [{"status": one.kind.value} | entry(one) for one in tasks[:most]],
         **{name: [*map(entry, each[:most])] for name, each in notes.items()},
-        "pad": contents.pad[:size],
+        "pad": Passage(contents.pad[:size], "", "agent", readable=True).text(),
+        "pad_origin": "agent",
         "counts": {"participants": len(names), **counts},
         "left_out": {name: count - most for name, count in counts.items() if count > most},
     }

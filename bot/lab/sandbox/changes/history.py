@@ -22,7 +22,7 @@ def remember(store: Store, happening: Happening, now: Instant) -> Store:
         text = payload.get("comment") or payload.get("review") or item or {}
         node = text["node_id"].replace("PR_", "I_")
         history = replace(history, edits=history.edits.set(node, made))
-    elif (event := _event(happening, item, made, history.last_event + 1)) is not None:
+    if (event := _event(happening, item, made, history.last_event + 1)) is not None:
         events = history.events.set(repo, (*history.events.get(repo, ()), event))
         history = replace(history, events=events, last_event=event.id)
     return store if history is store.history else replace(store, history=history)
@@ -37,6 +37,8 @@ def _event(happening: Happening, item: Json | None, made: Stamp, id_: int) -> Is
     on = IssueId(happening.repo_id, item["number"])
     if action == "opened" and "old_repository" in payload.get("changes", ()):
         return IssueEvent(id_, on, "transferred", made)
+    if action == "edited" and (title := payload.get("changes", {}).get("title")):
+        return IssueEvent(id_, on, "renamed", made, titles=(title["from"], item["title"]))
     if action not in _LISTED:
         return None
     label, assignee = payload.get("label", {}), payload.get("assignee", {})

@@ -49,6 +49,8 @@ def _event(call: Call, event: IssueEvent) -> Json:
         shown["label"] = {"name": event.label, "color": "ededed"}
     if event.assignee is not None:
         shown |= {"assignee": simple_user(store, store.users[event.assignee]), "assigner": actor}
+    if event.titles is not None:
+        shown["rename"] = {"from": event.titles[0], "to": event.titles[1]}
     if event.other is not None:
         shown[event.name.rpartition("_")[0]] = _reference(call, event)
     return shown

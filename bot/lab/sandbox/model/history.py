@@ -9,7 +9,7 @@ from bot.vocabulary import Instant, IssueId, RepoId, UserId
 
 @dataclass(frozen=True, slots=True)
 class IssueEvent:
-    """``other``: the other end of a relation."""
+    """``other``: the other end of a relation. ``titles``: before and after a renaming."""
 
     id: int
     on: IssueId
@@ -18,6 +18,7 @@ class IssueEvent:
     label: str | None = None
     assignee: UserId | None = None
     other: IssueId | None = None
+    titles: tuple[str, str] | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,0 +1,82 @@
+"""The command ``/ecos approve-text``, and the answers to an approval."""
+
+from typing import ClassVar
+
+from bot.commands.command import Command
+from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.features.approvals.facts import TextApproved
+from bot.frozen import dataclass
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, holder_of
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.record.kind import kind
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.approvals import EDITS, SETTLING, Approval
+from bot.state.model import State
+from bot.text.templates import Texts
+from bot.vocabulary import IssueId, Permission
+
+TEXTS = Texts(__file__)
+
+
+@dataclass(frozen=True, slots=True)
+class ApproveText(Command):
+    """Vouch for the title and body of the thread's item."""
+
+
+@kind("approval-confirmed")
+class ApprovalConfirmed(Message):
+    """The title and body of the thread's item are approved."""
+
+
+@kind("approval-refused")
+class ApprovalRefused(Message):
+    """An agent asked, or else the text was edited around that time."""
+
+    failed: ClassVar[bool] = True
+
+    by_agent: bool = False
+
+
+def approve(item: IssueId, approval: Approval, state: State) -> TextApproved | ApprovalRefused:
+    raced = any(edit.voids(approval.by.id, approval.at) for edit in EDITS.of(state).get(item, ()))
+    return ApprovalRefused() if raced else TextApproved(item, approval)
+
+
+def _approve(command: ApproveText, speaker: Speaker, situation: Situation) -> Answer:
+    if speaker.origin is None:
+        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="approve-text"))
+    if holder_of(speaker, situation.known).agent:
+        return Answer(ApprovalRefused(by_agent=True))
+    approver = Actor(speaker.provenance.by, speaker.provenance.login)
+    outcome = approve(speaker.origin.item, Approval(approver, speaker.at), situation.known)
+    if isinstance(outcome, ApprovalRefused):
+        return Answer(outcome)
+    return Answer(ApprovalConfirmed(), (outcome,))
+
+
+def _confirmed(message: ApprovalConfirmed, audience: Audience) -> str:
+    return TEXTS[audience.language].confirmed(label=audience.state.policy.agent_rules.label)
+
+
+def _refused(message: ApprovalRefused, audience: Audience) -> str:
+    return TEXTS[audience.language].refused(by_agent=message.by_agent, minutes=SETTLING // 60_000)
+
+
+ROW = CommandSpec(
+    value=ApproveText,
+    group=Group.WORK,
+    permission=Permission.TRIAGE,
+    acting=True,
+    build=lambda _: ApproveText(),
+    usage="/ecos approve-text",
+    examples=("/ecos approve-text",),
+    places=IN_THREADS,
+    aliases=("approve text",),
+)
+MEANING = CommandHandler(ApproveText, _approve)
+WORDINGS = (
+    MessageRenderer(ApprovalConfirmed, _confirmed),
+    MessageRenderer(ApprovalRefused, _refused),
+)

@@ -1,0 +1,58 @@
+"""The facts about approvals and edits, and their sentences in `ecos why`."""
+
+from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.record.kind import Fact, kind
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.approvals import (
+    APPROVALS,
+    BOT_EDITS,
+    DESCRIPTION,
+    Approval,
+    BotEdit,
+    Edit,
+    note_edit,
+)
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.vocabulary import Index, Instant, IssueId
+
+
+@kind("text-approved")
+class TextApproved(Fact):
+    item: IssueId
+    approval: Approval
+
+
+@kind("text-edited")
+class TextEdited(Fact):
+    """``comment``: as in ``BotEdit``."""
+
+    item: IssueId
+    by: Actor
+    at: Instant
+    comment: Instant = DESCRIPTION
+
+
+def _approve(branch: State, fact: TextApproved, index: Index, now: Instant) -> None:
+    APPROVALS.put(branch, fact.item, fact.approval, index)
+
+
+def _edit(branch: State, fact: TextEdited, index: Index, now: Instant) -> None:
+    if fact.comment == DESCRIPTION:
+        note_edit(branch, fact.item, Edit(fact.at, fact.by.id), index)
+    edits, edit = BOT_EDITS.of(branch).get(fact.item, ()), BotEdit(fact.comment, fact.by)
+    if fact.by.bot and edit not in edits:
+        BOT_EDITS.put(branch, fact.item, (*edits, edit), index)
+
+
+def _approved(fact: TextApproved, log: LogText) -> str:
+    return f"{fact.approval.by.login} approved the text of {log.item(fact.item)} for agents"
+
+
+def _edited(fact: TextEdited, log: LogText) -> str:
+    what = "the text of" if fact.comment == DESCRIPTION else "somebody else's comment at"
+    return f"{fact.by.login} edited {what} {log.item(fact.item)}"
+
+
+FOLDS = (Fold(TextApproved, _approve), Fold(TextEdited, _edit))
+SENTENCES = (LogDescription(TextApproved, _approved), LogDescription(TextEdited, _edited))

@@ -1,0 +1,88 @@
+"""Notes who edits a text, and takes a maintainer's label for an approval."""
+
+from bot.features.approvals.commands import approve
+from bot.features.approvals.facts import TextApproved, TextEdited
+from bot.orchestrator.inputs import reply_limit
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Reply
+from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.approvals import (
+    APPROVALS,
+    DESCRIPTION,
+    EDITS,
+    Approval,
+    Edit,
+    approval_of,
+    bot_editors,
+)
+from bot.state.feature_tables.silence import silent_until
+from bot.state.model import State
+from bot.text.skills import label_digest, name_digest
+from bot.vocabulary import ItemKind, Permission
+
+
+def edited(inbound: Inbound, situation: Situation) -> Decision:
+    """The fold notes each change of a text by itself. This adds the editor, and edits that no snapshot showed."""
+    state = situation.known
+    if not isinstance(inbound, (ItemWritten, CommentWritten)) or inbound.imported:
+        return NOTHING
+    item, editor = inbound.item, inbound.source.sender
+    if editor.id == situation.me or item.id not in state.items:
+        return NOTHING
+    if isinstance(inbound, CommentWritten):
+        comment = inbound.comment
+        if not (inbound.edited and editor.bot and editor.id != comment.author.id):
+            return NOTHING
+        return Decision((TextEdited(item.id, editor, comment.updated_at, comment.created_at),))
+    if inbound.change is not ItemChange.EDITED:
+        return NOTHING
+    noted = Edit(item.updated_at) in EDITS.of(state).get(item.id, ())
+    if noted and editor.id == item.author.id and item.id not in APPROVALS.of(state):
+        return NOTHING
+    return Decision((TextEdited(item.id, editor, item.updated_at),))
+
+
+def labelled(inbound: Inbound, situation: Situation) -> Decision:
+    """GitHub names an issue's author as the one who set the labels of its template."""
+    state = situation.known
+    if (label := _required_label(inbound, state)) is None:
+        return NOTHING
+    assert isinstance(inbound, ItemWritten)
+    item, approver = inbound.item, inbound.source.sender
+
+    def has_rights(person: Actor) -> bool:
+        return not person.bot and situation.right(person.id, item.id.repo).covers(Permission.TRIAGE)
+
+    if item.id not in state.items or not has_rights(approver) or approval_of(item.id, state):
+        return NOTHING
+    outcome = approve(item.id, Approval(approver, item.updated_at, label_digest(label)), state)
+    if isinstance(outcome, TextApproved):
+        return Decision((outcome,))
+    needed = not has_rights(item.author) or bot_editors(item.id, DESCRIPTION, state)
+    muted = silent_until(item.id, state) > situation.now
+    if needed and not muted and reply_limit.has_room(item.id, situation):
+        return Decision((), (Reply(item.id, (outcome,)),))
+    return NOTHING
+
+
+def _required_label(inbound: Inbound, state: State) -> str | None:
+    """The policy's label, if ``inbound`` says that it was set on an issue."""
+    label = state.policy.agent_rules.label
+    if label is None or not isinstance(inbound, ItemWritten):
+        return None
+    is_set = inbound.item.kind is ItemKind.ISSUE and inbound.label == name_digest(label)
+    return label if is_set else None
+
+
+def _people(inbound: Inbound, state: State) -> list[Actor]:
+    if _required_label(inbound, state) is None:
+        return []
+    assert isinstance(inbound, ItemWritten)
+    accounts = (inbound.source.sender, inbound.item.author)
+    return [account for account in accounts if account.login and not account.bot]
+
+
+NEEDS = Needs(lambda *_: (), people=_people)

@@ -1,0 +1,134 @@
+"""Which issues an agent may take: the barriers of the state, and whether it may read their texts."""
+
+import asyncio
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
+
+from bot.api.arguments import Outcome
+from bot.api.caller import Caller, claims_of
+from bot.errors import Outage
+from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
+from bot.features.claims.texts import barred, skipped
+from bot.orchestrator.decide.writer_rights import Rights, rights_in
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
+from bot.state.feature_tables.claims import TERMINAL
+from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId
+
+REMEMBERED = Duration(900_000)
+"""How long lists go by the rights of authors that are known. A claim always checks them again."""
+NAMED = 3
+"""Skipped issues that a message names for each barrier."""
+
+
+class Screening:
+    """Remembers the rights of authors, since a public backlog has too many to ask for at each call."""
+
+    def __init__(self) -> None:
+        self._rights: dict[RepoId, tuple[Instant, Rights]] = {}
+        self._asking = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
+        self._claiming = defaultdict[str, asyncio.Lock](asyncio.Lock)
+
+    def turn(self, caller: Caller) -> AbstractAsyncContextManager[None]:
+        """With a capacity, the instances of an agent claim one after another, so that each sees the others' claims."""
+        if caller.state.policy.agent_rules.obey_roster:
+            return self._claiming[caller.holder.agent]
+        return nullcontext()
+
+    def known(self, caller: Caller) -> Callable[[IssueId], Barrier | None]:
+        """The barrier at an item, without asking GitHub. Use it before the next ``await``."""
+        barriers = Barriers(caller.holder, caller.state)
+        if not barriers.rules.skip_unreadable:
+            return barriers.at
+        return lambda item: barriers.at(item) or self._known_unreadable(caller, item)
+
+    def _known_unreadable(self, caller: Caller, item: IssueId) -> Barrier | None:
+        state, rights = caller.state, self._remembered(caller, item.repo)
+        if item not in state.items or approval_of(item, state):
+            return None
+        for writer in (state.items[item].author, *bot_editors(item, DESCRIPTION, state)):
+            if writer.bot or not writer.login:
+                outsider = not is_agent(writer, item.repo, state)
+            else:
+                right = rights.of(writer.id) if rights else None
+                outsider = right is not None and not right.covers(Permission.TRIAGE)
+            if outsider:
+                return Barrier.UNREADABLE
+        return None
+
+    def _remembered(self, caller: Caller, repo: RepoId) -> Rights | None:
+        until, rights = self._rights.get(repo, (0, None))
+        return rights if caller.ports.now() < until else None
+
+    async def learn(self, caller: Caller, items: Iterable[IssueId]) -> None:
+        """Ask for the rights of the authors, where they decide whether the caller may take ``items``."""
+        state, barrier = caller.state, self.known(caller)
+        if not Barriers(caller.holder, state).rules.skip_unreadable:
+            return
+        undecided = (item for item in items if not barrier(item) and not approval_of(item, state))
+        authors = {(state.items[item].author, item.repo) for item in undecided}
+        await asyncio.gather(*(self._learn(caller, *pair) for pair in authors))
+
+    async def _learn(self, caller: Caller, author: Actor, repo: RepoId) -> None:
+        home = caller.state.repositories.get(repo)
+        if author.bot or not author.login or home is None or home.installation is None:
+            return
+        with suppress(Outage):
+            async with self._asking[repo]:
+                if (rights := self._remembered(caller, repo)) is None:
+                    rights = await rights_in(home, author, caller.access.github.send)
+                    self._rights[repo] = Instant(caller.ports.now() + REMEMBERED), rights
+            if rights.of(author.id) is None:
+                rights.known[author.id] = await caller.access.role(author, repo)
+
+    async def refusal(self, caller: Caller, item: IssueId) -> Outcome | None:
+        """Why the caller may not claim ``item``, by the rights as they are now."""
+        room = None if item in caller.claims() else lack_of_room(caller)
+        barrier = room or Barriers(caller.holder, caller.state).at(item)
+        if barrier is not None:
+            return _refusal(caller, item, barrier)
+        if (refused := await unreadable(caller, item)) and item in caller.state.items:
+            author = caller.state.items[item].author
+            await self._learn(caller, author, item.repo)
+        return refused
+
+
+def lack_of_room(caller: Caller) -> Barrier | None:
+    """Claims in review use no capacity. All instances of an agent share it."""
+    capacity = Barriers(caller.holder, caller.state).capacity
+    if capacity is None:
+        return None
+    claims = claims_of(caller.holder.agent, caller.state).values()
+    if sum(claim.until is not None for claim in claims) < capacity:
+        return None
+    return Barrier.NO_CAPACITY if capacity else Barrier.PAUSED
+
+
+async def unreadable(caller: Caller, item: IssueId) -> Outcome | None:
+    """The refusal if the policy keeps the caller from taking or finishing what it may not read. Raises Outage."""
+    state = caller.state
+    if not state.policy.agent_rules.skip_unreadable or caller.holder == TERMINAL:
+        return None
+    if item not in state.items or (await caller.passages(item))[1].readable:
+        return None
+    author = state.items[item].author
+    if author.login and not author.bot:  # an outage makes no outsider
+        await caller.access.role(author, item.repo)
+    return _refusal(caller, item, Barrier.UNREADABLE)
+
+
+def _refusal(caller: Caller, item: IssueId, barrier: Barrier) -> Outcome:
+    message = barred(WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.name)
+    return {"ok": False, "reason": barrier.value, "message": str(message), **caller.status(item)}
+
+
+def explained(caller: Caller, barriers: dict[IssueId, Barrier]) -> tuple[dict[str, int], str]:
+    """How many ready issues each barrier keeps from the caller, and sentences on what a person can do about it."""
+    counts = Counter(barriers.values())
+    sentences = []
+    for barrier in filter(counts.__contains__, Barrier):
+        items = [item for item, its in barriers.items() if its is barrier][:NAMED]
+        first = WorkBarred(items[0], barrier, caller.holder.agent)
+        sentences.append(skipped(first, counts[barrier], [*map(caller.name, items)], caller.state))
+    return {barrier.value: count for barrier, count in counts.items()}, " ".join(sentences)
