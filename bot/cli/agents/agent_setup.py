@@ -13,6 +13,7 @@ from typing import Any
 
 import click
 
+from bot.cli.agents.client_settings import server_entry
 from bot.cli.client import local_bot
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import json_option, pass_settings
@@ -42,10 +43,18 @@ If your token is refused, stop work on that issue: it is no longer yours.
 
 NEXT_STEP = {
     "claude": "Set ECOS_TOKEN to the agent's token, start Claude Code here, and approve the server ecos.",
+    "cline": "Cline has no MCP settings for one folder. Add this to its own (MCP Servers, Configure), "
+    "then set ECOS_TOKEN to the agent's token and start the editor from that shell.\n"
+    "For Cline's command line, leave out the line with ECOS_TOKEN: it passes the variable on by itself.",
     "codex": "Set ECOS_TOKEN to the agent's token, start Codex here, and trust this project.",
     "copilot": "Open this folder in VS Code and start the server ecos: it asks for the agent's token.",
     "cursor": "Set ECOS_TOKEN to the agent's token, start Cursor from that shell, and enable the server ecos.",
+    "gemini": "Set ECOS_TOKEN to the agent's token, start Gemini CLI here, and trust this folder.",
+    "kilo": "Set ECOS_TOKEN to the agent's token, and start Kilo Code or its editor from that shell.",
+    "opencode": "Set ECOS_TOKEN to the agent's token, and start OpenCode here.",
 }
+IMPORTS = {"claude": ("CLAUDE.md", "@AGENTS.md"), "gemini": ("GEMINI.md", "@./AGENTS.md")}
+"""The clients that read another file than AGENTS.md, and the line in it that includes AGENTS.md."""
 _PROMPT = {
     "type": "promptString",
     "id": "ecos-token",
@@ -73,10 +82,15 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
 
     Writes its MCP configuration with the address in ECOS_URL, and a section in AGENTS.md. No token is written.
     """
-    edits = [_configuration(client, _url(environment)), Edit(Path("AGENTS.md"), _with_section)]
-    claude, override = Path("CLAUDE.md"), Path("AGENTS.override.md")
-    if client == "claude":
-        edits.append(Edit(claude, _with_import))
+    settings, override = _configuration(client, _url(environment)), Path("AGENTS.override.md")
+    edits, step = [Edit(Path("AGENTS.md"), _with_section)], NEXT_STEP[client]
+    if client == "cline":
+        step += f"\n\n{settings.change('').rstrip()}"
+    else:
+        edits.insert(0, settings)
+    if client in IMPORTS:
+        name, line = IMPORTS[client]
+        edits.append(Edit(Path(name), partial(_with_import, line)))
     if client == "codex" and override.exists():  # Codex then reads no AGENTS.md
         edits.append(Edit(override, _with_section))
     refusals, files = [], {}
@@ -89,7 +103,7 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
             refusals.append(f"{edit.path} is unchanged: {why}. It needs this:\n\n{edit.change('')}")
     if refusals:
         raise UserMistake("\n".join(refusals))
-    show_result({"files": files, "next": NEXT_STEP[client]}, [NEXT_STEP[client]])
+    show_result({"files": files, "next": step}, [step])
 
 
 def _url(environment: Mapping[str, str]) -> str:
@@ -99,31 +113,31 @@ def _url(environment: Mapping[str, str]) -> str:
         raise Misconfigured(
             "ECOS_URL is not set: give the bot's address, such as http://127.0.0.1:8000"
         ) from None
-    return url.rstrip("/") + "/mcp"
+    return url.rstrip("/")
 
 
 def _configuration(client: str, url: str) -> Edit:
     if client == "codex":
-        table = {"url": url, "bearer_token_env_var": "ECOS_TOKEN"}
+        table = {"url": f"{url}/mcp", "bearer_token_env_var": "ECOS_TOKEN"}
         return Edit(Path(".codex/config.toml"), partial(_with_table, table))
-    path, key, reference = {
-        "claude": (".mcp.json", "mcpServers", "${ECOS_TOKEN}"),
-        "copilot": (".vscode/mcp.json", "servers", "${input:ecos-token}"),
-        "cursor": (".cursor/mcp.json", "mcpServers", "${env:ECOS_TOKEN}"),
-    }[client]
-    kind = {} if client == "cursor" else {"type": "http"}
-    server = {**kind, "url": url, "headers": {"Authorization": f"Bearer {reference}"}}
+    path, key, server = server_entry(client, url)
 
     def change(text: str) -> str:
         text = text if _blanked(text).strip() else _appended(text, "{}")
         found = _parsed(text)
-        if not _has(found.get(key, {}), server):
-            text = _added(text, key, {"ecos": server})
+        servers = found.get(key)
+        if client == "opencode" and isinstance(servers, dict) and "servers" in servers:
+            # The form of OpenCode 2, which also reads that of version 1, but has other timeouts.
+            plain = {name: value for name, value in server.items() if name != "timeout"}
+            if not _has(servers["servers"], plain):
+                text = _added(text, (key, "servers"), {"ecos": plain})
+        elif not _has(servers, server):
+            text = _added(text, (key,), {"ecos": server})
         if client == "copilot" and '"id": "ecos-token"' not in json.dumps(found.get("inputs")):
-            text = _added(text, "inputs", [_PROMPT])
+            text = _added(text, ("inputs",), [_PROMPT])
         return text
 
-    return Edit(Path(path), change)
+    return Edit(path, change)
 
 
 def _apply(edit: Edit) -> bool:
@@ -170,11 +184,11 @@ def _with_section(text: str) -> str:
     return text.partition(START)[0] + _like(text, SECTION) + text.partition(END)[2]
 
 
-def _with_import(text: str) -> str:
-    """A CLAUDE.md that is a link to AGENTS.md has the section already."""
+def _with_import(line: str, text: str) -> str:
+    """A file that is a link to AGENTS.md has the section already."""
     prose = re.sub(r"```.*?```|`[^`\n]*`", "", text, flags=re.DOTALL)
     reads = START in text or re.search(r"(?<!\S)@(\./)?AGENTS\.md(?!\S)", prose)
-    return text if reads else _appended(text, "@AGENTS.md")
+    return text if reads else _appended(text, line)
 
 
 def _has(servers: Any, server: Mapping[str, Any]) -> bool:
@@ -216,19 +230,31 @@ def _parsed(text: str) -> dict[str, Any]:
     raise ValueError("it is no JSON object")
 
 
-def _added(text: str, key: str, more: Any) -> str:
-    """``text`` with the members of ``more`` at the start of the object or list that is at its ``key``."""
-    plain, starts = _blanked(text), {}
-    at = top = plain.index("{")
-    while member := re.compile(rf"({_STRING})\s*:\s*").search(plain, at):
-        starts[json.loads(member[1])] = member.end()
-        _, at = json.JSONDecoder().raw_decode(plain, member.end())
+def _added(text: str, keys: tuple[str, ...], more: Any) -> str:
+    """``text`` with the members of ``more`` at the start of the object or list that ``keys`` lead to.
+
+    Only the last key may be missing.
+    """
+    plain = _blanked(text)
     first = re.search(r'^([ \t]+)"', text, re.MULTILINE)
-    step = first[1] if first else "  "
-    at, margin = (starts[key], step) if key in starts else (top, "")
-    new = json.dumps(more if key in starts else {key: more}, indent=step)
+    step, at, margin = first[1] if first else "  ", plain.index("{"), ""
+    for key in keys:
+        if (start := _starts(plain, at).get(key)) is None:
+            more = {key: more}
+        else:
+            at, margin = start, margin + step
+    new = json.dumps(more, indent=step)
     if plain[at] != new[0]:
-        raise ValueError(f'its "{key}" does not begin with {new[0]}')
+        raise ValueError(f'its "{keys[-1]}" does not begin with {new[0]}')
     rest = plain[at + 1 :]
     end = f"\n{margin}" if rest[0] in "]}" else "" if rest.lstrip()[0] in "]}" else ","
     return text[: at + 1] + _like(text, indent(new[1:-2], margin) + end) + text[at + 1 :]
+
+
+def _starts(plain: str, at: int) -> dict[str, int]:
+    """Where the value of each member begins, in the object that begins ``at``."""
+    starts, end = {}, json.JSONDecoder().raw_decode(plain, at)[1]
+    while member := re.compile(rf"({_STRING})\s*:\s*").search(plain, at, end):
+        starts[json.loads(member[1])] = member.end()
+        _, at = json.JSONDecoder().raw_decode(plain, member.end())
+    return starts

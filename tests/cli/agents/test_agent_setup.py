@@ -56,6 +56,59 @@ def test_each_client_gets_its_format_once_and_no_token() -> None:
     assert files() == written
 
 
+def test_clients_that_start_the_server_get_no_token_either() -> None:
+    clients, address = ("gemini", "kilo", "opencode"), {"ECOS_URL": "https://ecos.example.org"}
+    assert {run(client) for client in clients} == {0}
+    written = files()
+    gemini, kilo, opencode = (
+        json.loads(written[Path(name)])
+        for name in (".gemini/settings.json", ".kilo/kilo.json", "opencode.json")
+    )
+    local = {"type": "local", "command": ["ecos-bot", "mcp"], "timeout": 660_000}
+
+    assert gemini["mcpServers"]["ecos"] == {
+        "command": "ecos-bot",
+        "args": ["mcp"],
+        "env": address | {"ECOS_TOKEN": "$ECOS_TOKEN"},
+        "timeout": 660_000,
+    }
+    assert kilo == {"mcp": {"ecos": local | {"environment": address}}}
+    token = {"ECOS_TOKEN": "{env:ECOS_TOKEN}"}
+    assert opencode == {"mcp": {"ecos": local | {"environment": address | token}}}
+    assert (AGENTS.read_text(), written[Path("GEMINI.md")]) == (f"{SECTION}\n", b"@./AGENTS.md\n")
+    assert {run(client) for client in clients} == {0}
+    assert files() == written
+
+
+@pytest.mark.parametrize(
+    ("client", "name", "text", "keys"),
+    [
+        ("kilo", "kilo.jsonc", '{"mcp": {"a": {}}}', ["mcp"]),
+        ("opencode", "opencode.jsonc", '{"model": "m"}', ["mcp"]),
+        ("opencode", "opencode.json", '{"mcp": {"servers": {}}, "servers": 1}', ["mcp", "servers"]),
+    ],
+)
+def test_the_file_and_the_form_that_a_project_has_are_used(
+    client: str, name: str, text: str, keys: list[str]
+) -> None:
+    Path(name).write_text(text)
+
+    assert (run(client), run(client)) == (0, 0)
+    assert files().keys() == {Path(name), AGENTS}
+    servers = json.loads(Path(name).read_text())
+    for key in keys:
+        servers = servers[key]
+    assert servers["ecos"]["command"] == ["ecos-bot", "mcp"]
+    assert Path(name).read_text().count("ecos-bot") == 1
+
+
+def test_the_settings_of_cline_are_printed(capfd: pytest.CaptureFixture[str]) -> None:
+    assert (run("cline"), files().keys()) == (0, {AGENTS})
+    said = capfd.readouterr().out
+    server = json.loads(said[said.index("{") :])["mcpServers"]["ecos"]
+    assert (server["command"], server["env"]["ECOS_TOKEN"]) == ("ecos-bot", "${env:ECOS_TOKEN}")
+
+
 @pytest.mark.parametrize(
     ("client", "text"),
     [
