@@ -219,16 +219,27 @@ $(FUZZ)/atheris/.installed: | $(BIN)/python
 reach: setup ## which lines and branches of the consensus core simulated groups reach by themselves
 	@$(BIN)/python -m tests.lab.simulation.reach 1 40 95 95
 
-clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed ## install clients of GitHub, MCP and Yjs, and Mermaid, which some long tests use (needs npm)
+clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed $(CLIENTS)/mcp/.installed ## install clients of GitHub, MCP and Yjs, and Mermaid, which some long tests use (needs npm)
 
 # They run on Node 20 and later.
 $(CLIENTS)/.installed: Makefile | $(BIN)/python
 	@command -v npm >/dev/null || { echo 'make clients needs Node.js 20 or later with npm' >&2; exit 1; }
-	@echo 'Installing PyGithub, octokit, mermaid, Yjs and the MCP SDK into $(CLIENTS)'
-	@npm install --silent --no-save --no-audit --no-fund --prefix $(CLIENTS) octokit@5.0.7 mermaid@11.17.2 @modelcontextprotocol/sdk@1.32.3 \
+	@echo 'Installing PyGithub, octokit, mermaid and Yjs into $(CLIENTS)'
+	@npm install --silent --no-save --no-audit --no-fund --prefix $(CLIENTS) octokit@5.0.7 mermaid@11.17.2 \
 	  yjs@13.6.33 y-websocket@3.1.0 ws@8.23.4
 	@$(BIN)/python -m venv $(CLIENTS)/venv
 	@$(CLIENTS)/venv/bin/python -m pip install --quiet PyGithub==2.11.0
+	@touch $@
+
+# The clients of both eras, the conformance suite, and a tokenizer. The suite needs Node 22, else its test is skipped.
+$(CLIENTS)/mcp/.installed: Makefile | $(CLIENTS)/.installed
+	@echo 'Installing clients of MCP into $(@D)'
+	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) js-tiktoken@1.0.21 \
+	  $(addprefix @modelcontextprotocol/,sdk@1.32.3 client@2.6.0 conformance@0.2.0-alpha.12)
+	@$(BIN)/python -m venv $(@D)/venv
+	@$(@D)/venv/bin/python -m pip install --quiet mcp==2.4.1
+	@node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)' || [ -z "$(CONDA)" ] || [ -d $(@D)/node ] || \
+	  $(CONDA_CREATE) nodejs=22 --prefix "$(abspath $(@D))/node" >/dev/null
 	@touch $@
 
 # Probot: its newest release; it runs on Node 20.18 and from 22 on.

@@ -36,7 +36,7 @@ def _status(_: Parts) -> Handler[types.Status, types.StatusReport]:
 
 READS, IDEMPOTENT, CHANGES = Effect.READS, Effect.IDEMPOTENT, Effect.CHANGES
 
-STATUS = Tool("work.status", types.Status, types.StatusReport, _status, READS)
+STATUS = Tool("work.status", types.Status, types.StatusReport, _status, READS, title="Show status")
 
 ADD_TOKEN = Operation("tokens.add", TokenRow, str, lambda bot: _messaging(bot).add_token)
 LIST_TOKENS = Operation(

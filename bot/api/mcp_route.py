@@ -1,17 +1,19 @@
-"""``/mcp``: checks host, origin, token and size of a request before the MCP library gets it."""
+"""``/mcp``: checks host, origin, token and size of a request, and has it answered while its client is connected."""
 
 import asyncio
-import json
+import secrets
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from starlette.requests import Request
-from starlette.responses import JSONResponse
+from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
 from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
+from bot.api.mcp_request import McpRequest, ProtocolError, read_request
+from bot.api.mcp_server import McpServer, Peer, Reply, error_reply
 from bot.api.operation import Right, Tool
 from bot.api.operator import Operator
 from bot.api.rpc.server import SMALL, Run, has_right
@@ -23,10 +25,9 @@ from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
 from bot.webhooks.request_body import Disconnected, Refused, read_body
 
-if TYPE_CHECKING:
-    from bot.api.mcp_server import McpServer
-
 TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
+SESSION = "mcp-session-id"
+"""Older clients repeat it. Nothing is stored under it: it only says whose call a cancellation means."""
 _HEADERS = ADVICE | {405: {"allow": "POST"}}
 
 
@@ -39,44 +40,47 @@ class McpEndpoint:
     settings: McpSettings
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        request, upload = Request(scope), Upload(receive)
+        request, upload, headers = Request(scope), Upload(receive), {}
         try:
             await self._check(request)
-            body = await read_body(scope, upload, SMALL, self.settings.deadline)
-            if self._is_local(body):
-                await self.tokens.group.try_catch_up()
-            else:
-                await catch_up(self.tokens.group, request, self.settings.deadline / 1000)
-            self._grant(request)
+            asked = read_request(await read_body(scope, upload, SMALL, self.settings.deadline))
+            reply = await while_connected(receive, self._answer(request, asked))
+            if asked.method == "initialize":
+                headers[SESSION] = secrets.token_hex(16)
+        except ProtocolError as error:
+            reply = error_reply(error)
         except Refused as refused:
             await upload.discard()
             status = refused.status
             message = TOO_LARGE if status == 413 else str(refused)
-            error = {"code": jsonrpc.code_of(status), "message": message}
-            answer = {"jsonrpc": "2.0", "id": None, "error": error}
-            await JSONResponse(answer, status, _HEADERS.get(status))(scope, receive, send)
+            reply = error_reply(ProtocolError(jsonrpc.code_of(status), message, status))
         except Disconnected:
             return
-        else:
-            server = await asyncio.shield(self._server)
-            await server.over_http(partial(self._run, request, receive), scope, body, send)
+        headers |= _HEADERS.get(reply.status, {})
+        kind = "application/json" if reply.body else None
+        await Response(reply.body, reply.status, headers, kind)(scope, receive, send)
 
     @cached_property
-    def _server(self) -> "asyncio.Task[McpServer]":
-        """Imported in a thread, so that webhooks are answered meanwhile."""
+    def _server(self) -> McpServer:
+        return McpServer(self.tools)
 
-        def load() -> "McpServer":
-            from bot.api.mcp_server import McpServer  # noqa: PLC0415
-
-            return McpServer(self.tools)
-
-        return asyncio.create_task(asyncio.to_thread(load))
+    async def _answer(self, request: Request, asked: McpRequest) -> Reply:
+        """Raises Refused."""
+        tool = self.tools.get(str(asked.params.get("name")))
+        if asked.id is None or (tool and tool.local):
+            await self.tokens.group.try_catch_up()
+        else:
+            await catch_up(self.tokens.group, request, self.settings.deadline / 1000)
+        client = (self._grant(request), request.headers.get(SESSION))
+        peer = Peer(partial(self._run, request), client, request.headers)
+        return await self._server.answer(asked, peer)
 
     async def _check(self, request: Request) -> None:
         host, origin = request.headers.get("host", ""), request.headers.get("origin")
         if host_in(host) not in self.settings.hosts:
             raise Refused(421, f"the host {quoted(host)} is not allowed: add it to {MCP_HOSTS}")
-        if origin is not None and origin_in(origin) not in self.settings.origins:
+        own = {origin_in(f"{scheme}://{host}") for scheme in ("http", "https")}
+        if origin is not None and origin_in(origin) not in self.settings.origins | own:
             why = f"the origin {quoted(origin)} is not allowed: add it to {MCP_ORIGINS}"
             raise Refused(403, why)
         await sender(self.tokens.group, request, self._grant, self.settings.deadline / 1000)
@@ -96,27 +100,17 @@ class McpEndpoint:
             raise Refused(403, "this needs the token of an agent: `ecos agent add` makes one")
         return grant
 
-    async def _run(
-        self, request: Request, receive: Receive, tool: Tool[Any, Any], arguments: Any
-    ) -> Any:
+    async def _run(self, request: Request, tool: Tool[Any, Any], arguments: Any) -> Any:
         seconds = self.settings.deadline / 1000
         try:
             async with asyncio.timeout(seconds):
-                work = self.run(tool, self._grant(request), arguments)
-                result = await while_connected(receive, work)
+                result = await self.run(tool, self._grant(request), arguments)
             self._grant(request)  # the token may have been revoked meanwhile
             return result
         except Refused as refused:
             raise UserMistake(str(refused)) from None
-        except (TimeoutError, Disconnected):
+        except TimeoutError:
             raise Outage(
                 f"ecos had no answer within {seconds:g} s. It may still do it: "
                 "look at inbox or context before you try again"
             ) from None
-
-    def _is_local(self, body: bytes) -> bool:
-        """Whether it calls a tool that needs no majority."""
-        try:
-            return self.tools[json.loads(body)["params"]["name"]].local
-        except (ValueError, LookupError, TypeError, RecursionError):
-            return False

@@ -1,26 +1,29 @@
-"""The tools as an MCP server, over HTTP or stdio. The library is slow to import: import this file on first use."""
+"""Answers the messages of MCP, whether they come over HTTP or stdio. Each request stands alone."""
 
-import json
-import sys
-from collections.abc import Awaitable, Callable, Mapping
-from enum import EnumType
-from typing import Any
+import asyncio
+from collections.abc import Awaitable, Callable, Hashable, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, NamedTuple
 
-import msgspec
 import structlog
-from anyio import AsyncFile, open_file
-from mcp import types
-from mcp.server.lowlevel import Server
-from mcp.server.stdio import stdio_server
-from mcp.server.streamable_http_manager import StreamableHTTPSessionManager
-from starlette.types import Message, Scope, Send
 
 from bot import __version__
-from bot.api.arguments import failure
-from bot.api.operation import Effect, Tool
+from bot.api.arguments import JsonObject, failure
+from bot.api.mcp_request import (
+    REVISIONS,
+    WITH_HANDSHAKE,
+    McpRequest,
+    ProtocolError,
+    compact,
+    is_modern,
+)
+from bot.api.mcp_tools import described, typed_arguments
+from bot.api.operation import Tool
 from bot.config.values import quoted
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.record.plain import from_plain
+from bot.messaging.jsonrpc import INTERNAL, NO_METHOD, WRONG_PARAMS
+from bot.record.plain import to_plain
 
 Call = Callable[[Tool[Any, Any], Any], Awaitable[Mapping[str, Any]]]
 """Runs a tool with its arguments. May raise UserMistake, Misconfigured or Outage."""
@@ -33,128 +36,114 @@ INSTRUCTIONS = (
     "If context lists a session, join it, and write what you learn with session_note."
 )
 
+SERVER = {"name": "ecos", "version": __version__}
+ABOUT = {"capabilities": {"tools": {}}, "instructions": INSTRUCTIONS}
+CACHING = {"ttlMs": 300_000, "cacheScope": "private"}
+"""The list of tools changes only with an upgrade. It needs a token, so no shared cache may keep it."""
+
 log = structlog.get_logger()
 
 
-def _described(tool: Tool[Any, Any]) -> types.Tool:
-    definitions = msgspec.json.schema(tool.params)["$defs"]
-    schema = definitions[tool.params.__name__]
-    fields = schema["properties"].items()
-    return types.Tool(
-        name=tool.tool_name,
-        description=schema["description"],
-        inputSchema={
-            "type": "object",
-            "properties": {name: _flat(field, definitions) for name, field in fields},
-            "required": schema["required"],
-            "additionalProperties": False,
-        },
-        annotations=types.ToolAnnotations(
-            readOnlyHint=tool.effect is Effect.READS,
-            destructiveHint=tool.effect is Effect.IRREVERSIBLE,
-        ),
-    )
+@dataclass(frozen=True, slots=True)
+class Peer:
+    """A client. It can cancel the calls that were made with the same ``key``. ``headers``: None over stdio."""
+
+    call: Call
+    key: Hashable = None
+    headers: Mapping[str, str] | None = None
 
 
-def _flat(schema: dict[str, Any], definitions: dict[str, Any]) -> dict[str, Any]:
-    """One type, since some clients refuse ``anyOf`` and ``null``; and without what tells a model nothing."""
-    flat = schema | schema.get("anyOf", [{}])[0]
-    if reference := flat.pop("$ref", None):
-        flat["enum"] = definitions[reference.rpartition("/")[2]]["enum"]
-    flat |= {"type": "string"} if "enum" in flat else {}
-    return {
-        key: value
-        for key, value in flat.items()
-        if key not in ("anyOf", "maxLength") and value not in (None, "", 2**53)
-    }
+class Reply(NamedTuple):
+    """``body`` is empty for a notification, and for a call that was cancelled."""
+
+    status: int = 202
+    body: bytes = b""
+
+
+def error_reply(error: ProtocolError, number: str | int | None = None) -> Reply:
+    message = {"jsonrpc": "2.0", "id": number, "error": error.error}
+    return Reply(error.status, compact(message).encode())
 
 
 class McpServer:
     def __init__(self, tools: Mapping[str, Tool[Any, Any]]) -> None:
         self._tools = tools
-        self._listed = types.ListToolsResult(tools=[*map(_described, tools.values())])
+        self._running: dict[asyncio.Task[JsonObject], tuple[Hashable, object]] = {}
 
-    async def over_http(self, call: Call, scope: Scope, body: bytes, send: Send) -> None:
-        """Answer one request. Nothing is kept for the next, which may be another agent's."""
+    @cached_property
+    def _listed(self) -> JsonObject:
+        return {"tools": [*map(described, self._tools.values())]}
 
-        async def receive() -> Message:
-            return {"type": "http.request", "body": _mended(body.decode(errors="replace")).encode()}
-
-        manager = StreamableHTTPSessionManager(
-            self._server(call), json_response=True, stateless=True
-        )
-        async with manager.run():
-            await manager.handle_request(scope, receive, send)
-
-    async def over_stdio(self, call: Call) -> None:
-        """Answer requests until standard input ends."""
-        server = self._server(call)
-        async with (
-            # The library would close standard output.
-            await open_file(sys.stdout.fileno(), "w", encoding="utf-8", closefd=False) as output,
-            stdio_server(_Lines(sys.stdin.buffer), output) as (reading, writing),
-        ):
-            await server.run(reading, writing, server.create_initialization_options())
-
-    def _server(self, call: Call) -> Server:
-        async def listed(_: types.ListToolsRequest) -> types.ServerResult:
-            return types.ServerResult(self._listed)
-
-        async def called(request: types.CallToolRequest) -> types.ServerResult:
-            try:
-                result = await call(*self._checked(request.params))
-            except (UserMistake, Misconfigured, Outage) as error:
-                result = failure(error)
-            except Exception:  # the library would send its text to the agent, and log nothing
-                log.exception("a tool failed", tool=request.params.name)
-                result = {"ok": False, "message": "this is a bug in ecos: its log has the details"}
-            text = _json(msgspec.to_builtins(result))
-            answer = types.CallToolResult(
-                content=[types.TextContent(type="text", text=text)],
-                structuredContent=json.loads(text),
-                isError=result.get("ok") is False,
-            )
-            return types.ServerResult(answer)
-
-        server = Server("ecos", __version__, INSTRUCTIONS)
-        server.request_handlers |= {types.ListToolsRequest: listed, types.CallToolRequest: called}
-        return server
-
-    def _checked(self, params: types.CallToolRequestParams) -> tuple[Tool[Any, Any], Any]:
-        tool = self._tools.get(params.name)
-        if tool is None:
-            raise UserMistake(
-                f"there is no tool {quoted(params.name)}: use {', '.join(self._tools)}"
-            )
-        # Some models send null for each argument that they leave out.
-        given = {key: value for key, value in (params.arguments or {}).items() if value is not None}
+    async def answer(self, request: McpRequest, peer: Peer) -> Reply:
+        if request.id is None:
+            if request.method == "notifications/cancelled":
+                self._cancel(peer, request.params.get("requestId"))
+            return Reply()
+        modern = True
         try:
-            return tool, from_plain(tool.params, given)
-        except ValueError as error:
-            names = ", ".join(map(_with_choices, msgspec.structs.fields(tool.params)))
-            raise UserMistake(f"wrong arguments: {str(error)[:200]}; it takes {names}") from None
+            modern = is_modern(request, peer.headers)
+            result = await self._result(request, peer, modern)
+        except ProtocolError as error:
+            # Older clients take any other status for a failure of the connection.
+            error.status = error.status if modern else 200
+            return error_reply(error, request.id)
+        if result is None:
+            return Reply()
+        if modern:
+            meta = {"io.modelcontextprotocol/serverInfo": SERVER}
+            result = result | {"resultType": "complete", "_meta": meta}
+        return Reply(200, compact({"jsonrpc": "2.0", "id": request.id, "result": result}).encode())
 
+    async def _result(self, request: McpRequest, peer: Peer, modern: bool) -> JsonObject | None:
+        match request.method:
+            case "tools/call":
+                return await self._unless_cancelled(request, peer)
+            case "tools/list" if request.params.get("cursor"):
+                raise ProtocolError(WRONG_PARAMS, "the list has one page: send no cursor")
+            case "tools/list":
+                return self._listed | (CACHING if modern else {})
+            case "server/discover":
+                return {"supportedVersions": REVISIONS} | ABOUT | CACHING
+            case "initialize" if not modern:
+                asked = request.params.get("protocolVersion")
+                revision = asked if asked in WITH_HANDSHAKE else WITH_HANDSHAKE[0]
+                return {"protocolVersion": revision, "serverInfo": SERVER, **ABOUT}
+            case "ping" if not modern:
+                return {}
+        raise ProtocolError(NO_METHOD, f"ecos has no method {quoted(request.method)}", 404)
 
-def _with_choices(field: msgspec.structs.FieldInfo) -> str:
-    choices = "|".join(field.type) if isinstance(field.type, EnumType) else ""
-    return f"{field.name} ({choices})" if choices else field.name
+    def _cancel(self, peer: Peer, number: object) -> None:
+        for task, made_by in self._running.items():
+            if made_by == (peer.key, number):
+                task.cancel()
 
+    async def _unless_cancelled(self, request: McpRequest, peer: Peer) -> JsonObject | None:
+        task = asyncio.create_task(self._called(request.params, peer.call))
+        self._running[task] = (peer.key, request.id)
+        try:
+            await asyncio.wait({task})
+            return None if task.cancelled() else task.result()
+        finally:
+            del self._running[task]
+            task.cancel()
 
-class _Lines(AsyncFile[Any]):
-    async def readline(self) -> str:
-        return _mended((await super().readline()).decode(errors="replace"))
-
-
-def _json(value: Any) -> str:
-    """With ``?`` for each lone surrogate, such as half an emoji: the library can neither read nor write those."""
-    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
-    return text.encode(errors="replace").decode()
-
-
-def _mended(request: str) -> str:
-    try:
-        return _json(json.loads(request))
-    except json.JSONDecodeError:
-        return request  # the library says what is wrong
-    except (ValueError, RecursionError):  # a huge number or deep nesting, on which it would fail
-        return "not JSON"
+    async def _called(self, params: JsonObject, call: Call) -> JsonObject:
+        name, arguments = str(params.get("name")), params.get("arguments")
+        if (tool := self._tools.get(name)) is None:
+            message = f"there is no tool {quoted(name)}: use {', '.join(self._tools)}"
+            raise ProtocolError(WRONG_PARAMS, message)
+        if not isinstance(arguments, dict | None):
+            raise ProtocolError(WRONG_PARAMS, "params.arguments must be an object")
+        try:
+            result = to_plain(await call(tool, typed_arguments(tool, arguments or {})))
+        except (UserMistake, Misconfigured, Outage) as error:
+            result = failure(error)
+        except Exception:
+            log.exception("a tool failed", tool=name)
+            message = "this is a bug in ecos: its log has the details"
+            raise ProtocolError(INTERNAL, message, 200) from None
+        return {
+            "content": [{"type": "text", "text": compact(result)}],
+            "structuredContent": result,
+            "isError": result.get("ok") is False,
+        }

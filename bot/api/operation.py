@@ -69,9 +69,12 @@ class Tool(Operation[Params, Result], frozen=True):
     """An operation for agents, which MCP lists too. The docstring of ``params`` is its description.
 
     It returns one JSON object. ``"ok": false`` in it is a refusal, which ``message`` explains.
+    ``title``: what a client shows to people. ``open_world``: it fetches what anybody may have written.
     """
 
     right: Right = Right.AGENT
+    title: str = ""
+    open_world: bool = False
 
     @property
     def tool_name(self) -> str:

@@ -3,17 +3,17 @@
 import asyncio
 import json
 import subprocess
-import sys
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import httpx
 import pytest
-from mcp import ClientSession, StdioServerParameters, stdio_client
+from mcp import ClientSession, McpError, StdioServerParameters, stdio_client
 from mcp.client.streamable_http import streamable_http_client
-from mcp.types import CallToolResult, ListToolsResult, TextContent
+from mcp.types import CallToolResult, ErrorData, ListToolsResult, TextContent
 
 from bot.api.mcp_route import McpEndpoint
 from bot.api.operator import Operator
@@ -29,6 +29,7 @@ from bot.record.clients import Grant
 from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Duration, ReplicaId
+from tests.api.mcp_stage import installed, validator
 from tests.cli.living import Life, lived_in, sandbox, settled
 from tests.end_to_end.process import ROOT, Served, begin, ecos, forked
 
@@ -70,23 +71,33 @@ async def python(given: dict[str, str], url: str | None) -> Connected:
 
 
 @asynccontextmanager
-async def npm(given: dict[str, str], url: str | None) -> Connected:
-    packages = ROOT / ".clients/node_modules"
-    if not (packages / "@modelcontextprotocol").exists():
-        pytest.skip("no other clients here: make clients")
-    node = ("node", str(ROOT / "tests/clients/with_mcp.mjs"), str(packages))
+async def other(name: str, revision: str, given: dict[str, str], url: str | None) -> Connected:
+    programs = {
+        "npm": ("node", ROOT / "tests/clients/with_mcp.mjs", installed("node_modules")),
+        "python": (installed("venv/bin/python"), ROOT / "tests/clients/with_mcp.py"),
+    }
+    command = (*map(str, programs[name]), revision)
     target = [url] if url else [*forked(), "mcp"]
-    process = await begin(given, *target, stdin=subprocess.PIPE, command=node)
+    process = await begin(given, *target, stdin=subprocess.PIPE, command=command)
     calls, results = process.stdin, process.stdout
     assert calls is not None
     assert results is not None
 
+    async def read() -> Any:
+        line = b""
+        while not line.endswith(b"\n"):  # the list of tools may be longer than readline allows
+            line += (piece := await results.read(2**20))
+            assert piece
+        return json.loads(line)
+
     async def call(name: str, arguments: dict[str, Any]) -> CallToolResult:
         calls.write(json.dumps({"name": name, "arguments": arguments}).encode() + b"\n")
-        return CallToolResult.model_validate_json(await results.readline())
+        if "code" in (answer := await read()):
+            raise McpError(ErrorData(**answer))
+        return CallToolResult.model_validate(answer)
 
     try:
-        yield ListToolsResult.model_validate_json(await results.readline()), call
+        yield ListToolsResult.model_validate(await read()), call
     finally:
         calls.close()
         ended = Served(process, "")
@@ -99,11 +110,21 @@ async def use(call: Call, name: str, ok: bool = True, **arguments: Any) -> Any:
     assert isinstance(text, TextContent)
     assert result.isError is not ok, text.text
     assert json.loads(text.text) == result.structuredContent
+    validator(TOOLS[name]).validate(result.structuredContent)
     return result.structuredContent
 
 
 @pytest.mark.parametrize("transport", ["http", "stdio"])
-@pytest.mark.parametrize("client", [python, pytest.param(npm, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "client",
+    [
+        pytest.param(python, id="python-2025-11-25"),
+        *(
+            pytest.param(partial(other, *client), id="-".join(client), marks=pytest.mark.long)
+            for client in (("npm", "2025-11-25"), ("npm", "2026-07-28"), ("python", "2026-07-28"))
+        ),
+    ],
+)
 async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: str) -> None:
     async with sandbox(tmp_path) as life, lived_in(life) as replica:
         url = f"{replica.url}/mcp" if transport == "http" else None
@@ -141,7 +162,9 @@ async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: 
 
             assert "FLUENCE#99" in str(await use(call, "claim", ok=False, item="FLUENCE#99"))
             assert "`item`" in str(await use(call, "claim", ok=False))
-            assert "no tool 'take'" in str(await use(call, "take", ok=False))
+            with pytest.raises(McpError, match="no tool 'take'") as unknown:
+                await call("take", {})
+            assert unknown.value.error.code == -32602
 
 
 @pytest.mark.long
@@ -188,7 +211,10 @@ async def test_a_refused_request_gets_the_reason_and_changes_nothing(tmp_path: P
             for body in (b"", b"\xff", b"[" * 100_000):
                 assert (await web.post(url, content=body)).status_code == 400
 
-            for headers in ({"host": "b.test:8"}, {"host": "[::1]", "origin": "https://app.test"}):
+            for headers in (
+                {"host": "b.test:8", "origin": "http://b.test:8"},
+                {"host": "[::1]", "origin": "https://app.test"},
+            ):
                 answer = await web.post(url, json=request("ready"), headers=headers)
                 assert answer.json()["result"]["structuredContent"]["taken"] == []
             await ecos(life.environment, "agent", "revoke", "a")
@@ -228,12 +254,6 @@ def test_hosts_and_origins_are_explicit() -> None:
     for name, wrong in (("ECOS_MCP_HOSTS", "*"), ("ECOS_MCP_ORIGINS", "app.test")):
         with pytest.raises(Misconfigured, match=name):
             read_mcp(texts_of({name: wrong}))
-
-
-@pytest.mark.long
-def test_the_bot_starts_without_the_library() -> None:
-    check = "import sys, bot.cli.admin.serve, bot.cli.agents.mcp; sys.exit('mcp' in sys.modules)"
-    subprocess.run([sys.executable, "-c", check], check=True)
 
 
 async def test_a_refusal_waits_until_the_client_has_sent_its_body(tokens: Tokens) -> None:

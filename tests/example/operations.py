@@ -33,4 +33,4 @@ def _handler(parts: Parts) -> Handler[Wave, Waves]:
     return wave
 
 
-WAVE = Tool("work.wave", Wave, Waves, _handler)
+WAVE = Tool("work.wave", Wave, Waves, _handler, title="Wave")

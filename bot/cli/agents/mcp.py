@@ -2,13 +2,17 @@
 
 import asyncio
 import signal
+import sys
 from collections.abc import Mapping
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 from functools import partial
 
 import click
+import structlog
 
+from bot.api.mcp_request import McpRequest, ProtocolError, read_request
 from bot.api.mcp_route import TOO_LARGE
+from bot.api.mcp_server import McpServer, Peer, Reply, error_reply
 from bot.api.operation import Params, Result, Tool
 from bot.api.rpc.server import SMALL
 from bot.cli.client import remote
@@ -31,10 +35,33 @@ def mcp_command(environment: Mapping[str, str]) -> None:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos agent add` on the bot's machine makes one"
         )
-    from bot.api.mcp_server import McpServer  # noqa: PLC0415 `ecos --help` does not need it
-
+    structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
-    asyncio.run(McpServer(TOOLS).over_stdio(partial(_forward, environment)))
+    asyncio.run(_serve(McpServer(TOOLS), Peer(partial(_forward, environment))))
+
+
+async def _serve(server: McpServer, peer: Peer) -> None:
+    """Calls run side by side. The end of standard input cancels those that are left."""
+
+    async def answer(request: McpRequest) -> None:
+        _write(await server.answer(request, peer))
+
+    running: set[asyncio.Task[None]] = set()
+    # In a thread, since the event loop of Windows cannot watch standard input.
+    while line := await asyncio.to_thread(sys.stdin.buffer.readline):
+        try:
+            if line.strip():
+                running.add(task := asyncio.create_task(answer(read_request(line))))
+                task.add_done_callback(running.discard)
+        except ProtocolError as error:
+            _write(error_reply(error))
+
+
+def _write(reply: Reply) -> None:
+    if reply.body:
+        with suppress(OSError):  # the client is gone, so standard input ends too
+            sys.stdout.buffer.write(reply.body + b"\n")
+            sys.stdout.buffer.flush()
 
 
 async def _forward(

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.arguments import JsonObject, Named, Outcome
+from bot.api.arguments import Named, Outcome
 from bot.api.operation import Effect, Operation, Parts, Tool
 from bot.features.claims.tools import arguments as types
 from bot.features.claims.tools.arguments import Added, AgentRow
@@ -27,15 +27,59 @@ def _registry(parts: Parts) -> "AgentRegistry":
 
 READS = Effect.READS
 
-READY = Tool("work.ready", types.Ready, types.ReadyList, lambda bot: _tools(bot).ready, READS)
-NEXT = Tool("work.next", types.Next, types.NextOutcome, lambda bot: _tools(bot).next)
-CLAIM = Tool("work.claim", types.Claim, Outcome, lambda bot: _tools(bot).claim)
-CONTEXT = Tool("work.context", types.Context, JsonObject, lambda bot: _tools(bot).context, READS)
-NOTE = Tool("work.note", types.Note, Outcome, lambda bot: _tools(bot).note)
-DISCOVERED = Tool("work.discovered", types.Discovered, Outcome, lambda bot: _tools(bot).discovered)
-RELEASE = Tool("work.release", types.Release, Outcome, lambda bot: _tools(bot).release)
-DONE = Tool("work.done", types.Done, Outcome, lambda bot: _tools(bot).done, Effect.IRREVERSIBLE)
-INBOX = Tool("work.inbox", types.Inbox, types.InboxContents, lambda bot: _tools(bot).inbox)
+READY = Tool(
+    "work.ready",
+    types.Ready,
+    types.ReadyList,
+    lambda bot: _tools(bot).ready,
+    READS,
+    title="List ready issues",
+)
+NEXT = Tool(
+    "work.next",
+    types.Next,
+    types.NextOutcome,
+    lambda bot: _tools(bot).next,
+    title="Claim the next issue",
+)
+CLAIM = Tool(
+    "work.claim", types.Claim, Outcome, lambda bot: _tools(bot).claim, title="Claim an issue"
+)
+CONTEXT = Tool(
+    "work.context",
+    types.Context,
+    types.ContextReport,
+    lambda bot: _tools(bot).context,
+    READS,
+    title="Read an issue",
+    open_world=True,
+)
+NOTE = Tool("work.note", types.Note, Outcome, lambda bot: _tools(bot).note, title="Leave a note")
+DISCOVERED = Tool(
+    "work.discovered",
+    types.Discovered,
+    Outcome,
+    lambda bot: _tools(bot).discovered,
+    title="File an issue",
+)
+RELEASE = Tool(
+    "work.release", types.Release, Outcome, lambda bot: _tools(bot).release, title="Release a claim"
+)
+DONE = Tool(
+    "work.done",
+    types.Done,
+    Outcome,
+    lambda bot: _tools(bot).done,
+    Effect.IRREVERSIBLE,
+    title="Finish an issue",
+)
+INBOX = Tool(
+    "work.inbox",
+    types.Inbox,
+    types.InboxContents,
+    lambda bot: _tools(bot).inbox,
+    title="Read the inbox",
+)
 
 ADD_AGENT = Operation("agents.add", AgentRow, Added, lambda bot: _registry(bot).add)
 LIST_AGENTS = Operation(

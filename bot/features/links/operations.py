@@ -58,4 +58,4 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
     return link
 
 
-LINK = Tool("work.link", Link, Outcome, _handler, Effect.IDEMPOTENT)
+LINK = Tool("work.link", Link, Outcome, _handler, Effect.IDEMPOTENT, title="Link items")

@@ -2,7 +2,6 @@
 
 from typing import TYPE_CHECKING
 
-from bot.api.arguments import JsonObject
 from bot.api.operation import Effect, Parts, Tool
 from bot.features.sessions.tools import arguments as types
 
@@ -18,15 +17,66 @@ def _tools(parts: Parts) -> "SessionTools":
 
 READS, FINAL = Effect.READS, Effect.IRREVERSIBLE
 
-CREATE = Tool("session.create", types.SessionCreate, JsonObject, lambda bot: _tools(bot).create)
-JOIN = Tool("session.join", types.SessionJoin, JsonObject, lambda bot: _tools(bot).join)
-NOTE = Tool("session.note", types.SessionNote, JsonObject, lambda bot: _tools(bot).note, local=True)
+CREATE = Tool(
+    "session.create",
+    types.SessionCreate,
+    types.SessionReport,
+    lambda bot: _tools(bot).create,
+    title="Create a session",
+)
+JOIN = Tool(
+    "session.join",
+    types.SessionJoin,
+    types.SessionReport,
+    lambda bot: _tools(bot).join,
+    title="Join a session",
+)
+NOTE = Tool(
+    "session.note",
+    types.SessionNote,
+    types.SessionOutcome,
+    lambda bot: _tools(bot).note,
+    local=True,
+    title="Write in a session",
+)
 SHOW = Tool(
-    "session.show", types.SessionShow, JsonObject, lambda bot: _tools(bot).show, READS, local=True
+    "session.show",
+    types.SessionShow,
+    types.SessionReport,
+    lambda bot: _tools(bot).show,
+    READS,
+    local=True,
+    title="Read a session",
 )
 LIST = Tool(
-    "session.list", types.SessionList, JsonObject, lambda bot: _tools(bot).rows, READS, local=True
+    "session.list",
+    types.SessionList,
+    types.SessionRows,
+    lambda bot: _tools(bot).rows,
+    READS,
+    local=True,
+    title="List sessions",
 )
-RESTORE = Tool("session.restore", types.SessionRestore, JsonObject, lambda bot: _tools(bot).restore)
-ERASE = Tool("session.erase", types.SessionErase, JsonObject, lambda bot: _tools(bot).erase, FINAL)
-CLOSE = Tool("session.close", types.SessionClose, JsonObject, lambda bot: _tools(bot).close, FINAL)
+RESTORE = Tool(
+    "session.restore",
+    types.SessionRestore,
+    types.SessionReport,
+    lambda bot: _tools(bot).restore,
+    title="Restore a session",
+)
+ERASE = Tool(
+    "session.erase",
+    types.SessionErase,
+    types.SessionOutcome,
+    lambda bot: _tools(bot).erase,
+    FINAL,
+    title="Erase a note",
+)
+CLOSE = Tool(
+    "session.close",
+    types.SessionClose,
+    types.SessionOutcome,
+    lambda bot: _tools(bot).close,
+    FINAL,
+    title="Close a session",
+)

@@ -1,6 +1,7 @@
 """A harness with agents, whose calls go through the real tools on virtual time."""
 
 import asyncio
+import json
 from collections.abc import Awaitable
 from dataclasses import replace
 from functools import partial
@@ -8,7 +9,8 @@ from typing import Any
 
 from bot.api.arguments import Arguments, JsonObject, Named
 from bot.api.calls import Calls, OperationRunner
-from bot.api.operation import Operation, Parts
+from bot.api.mcp_request import compact
+from bot.api.operation import Operation, Parts, Tool
 from bot.features.claims.teams.operations import RESET
 from bot.features.claims.teams.planner import Planner
 from bot.features.claims.teams.roster import Roster
@@ -27,9 +29,11 @@ from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR
 from bot.operations import OPERATIONS
 from bot.record.clients import Grant
+from bot.record.plain import to_plain
 from bot.record.policy import Agent, Policy
 from bot.state.feature_tables.claims import taken
 from bot.vocabulary import RepoName
+from tests.api.mcp_stage import validator
 from tests.replica.harness import ReplicaHarness, place, policy
 
 MINUTE = 60_000
@@ -78,7 +82,10 @@ class AgentHarness(ReplicaHarness):
         self.sessions.folded(*around)
 
     async def request(self, grant: Grant, asked: object) -> Any:
-        return await self._runner.run(operation_of(asked), grant, asked)
+        result = await self._runner.run(operation := operation_of(asked), grant, asked)
+        if isinstance(operation, Tool):
+            validator(operation).validate(json.loads(compact(to_plain(result))))
+        return result
 
     def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         while isinstance(arguments, tools.Inbox) and self.feed.behind:

@@ -86,6 +86,37 @@ class Context(Arguments, frozen=True):
     ] = False
 
 
+class ContextEntry(TypedDict, total=False):
+    """An item, a comment or a note. ``title`` and ``text`` are None if the agent may not read them."""
+
+    item: str
+    state: str
+    by: str
+    at: str
+    title: str | None
+    text: str | None
+    cut: bool
+
+
+class ContextReport(ItemRow, total=False):
+    """``cut``: the text was shortened. ``left_out``: how many entries of each list, or why."""
+
+    ok: bool
+    by: str
+    state: str
+    text: str | None
+    cut: bool
+    plan: list[ContextEntry]
+    blockers: list[ContextEntry]
+    pull_requests: list[ContextEntry]
+    decisions: list[ContextEntry]
+    notes: list[ContextEntry]
+    sessions: list[JsonObject]
+    session_notes: list[ContextEntry]
+    untrusted: list[ContextEntry]
+    left_out: dict[str, int | str]
+
+
 class Note(Arguments, frozen=True):
     """Leave a note for whoever works on the issue next."""
 

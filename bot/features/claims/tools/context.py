@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field
 from itertools import islice
+from typing import cast
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
@@ -101,7 +102,9 @@ class _Collector:
         return found
 
 
-async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) -> JsonObject:
+async def context(
+    sessions: SessionsNear, caller: Caller, asked: tools.Context
+) -> tools.ContextReport:
     item, state, collect = caller.item(asked.item), caller.state, _Collector(caller)
     ends = (
         (link, other_end(link, item))
@@ -134,4 +137,4 @@ async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) 
     }
     collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
-    return fitted(result, asked.size, LISTS, ("text", "title"))
+    return cast("tools.ContextReport", fitted(result, asked.size, LISTS, ("text", "title")))

@@ -1,10 +1,10 @@
-"""The arguments of the tools for sessions."""
+"""The arguments and results of the tools for sessions."""
 
-from typing import Annotated, Literal
+from typing import Annotated, Literal, TypedDict
 
 from msgspec import Meta
 
-from bot.api.arguments import Arguments, Item
+from bot.api.arguments import Arguments, Item, JsonObject
 
 Named = Annotated[str, Meta(max_length=300, description="its id, or its issue")]
 Timestamp = Annotated[str, Meta(max_length=40, description="2025-11-05T20:00:00Z")]
@@ -67,3 +67,60 @@ class SessionClose(Arguments, frozen=True):
     """Close a session for everybody. Its findings are proposed for the issue."""
 
     session: Named
+
+
+class SessionHead(TypedDict, total=False):
+    session: str
+    item: str
+    status: str
+    sync_strategy: str
+    opened: str
+    ends: str
+
+
+class SessionOutcome(SessionHead, total=False):
+    """``id``: of a new note."""
+
+    ok: bool
+    message: str
+    warnings: list[str]
+    id: str
+
+
+class SessionEntry(TypedDict, total=False):
+    """``status``: of a task. ``cut``: the text was shortened."""
+
+    id: str
+    by: str
+    at: str
+    text: str
+    status: str
+    cut: bool
+
+
+class SessionReport(SessionOutcome, total=False):
+    """``as_of`` and ``since``: of a session's past. ``path``: where editors connect."""
+
+    as_of: str
+    since: str
+    sync: JsonObject
+    path: str
+    participants: list[JsonObject]
+    tasks: list[SessionEntry]
+    decisions: list[SessionEntry]
+    findings: list[SessionEntry]
+    notes: list[SessionEntry]
+    pad: str
+    counts: dict[str, int]
+    left_out: dict[str, int]
+    cut: bool
+
+
+class SessionRow(SessionHead, total=False):
+    participants: list[str]
+
+
+class SessionRows(TypedDict):
+    ok: bool
+    message: str
+    sessions: list[SessionRow]

@@ -2,6 +2,7 @@
 
 import asyncio
 import re
+from typing import cast
 
 from bot.api.arguments import JsonObject, checked
 from bot.api.caller import Caller
@@ -47,7 +48,7 @@ class SessionTools:
         self._sessions = sessions
         self._group = group
 
-    async def create(self, caller: Caller, asked: tools.SessionCreate) -> JsonObject:
+    async def create(self, caller: Caller, asked: tools.SessionCreate) -> tools.SessionReport:
         item, new = caller.workable(asked.item), self._new_id()
         running = 1 + len(self._sessions.standings(new))
         too_few = f"{asked.replicas} replicas were asked for, and this ecos has {running}"
@@ -72,13 +73,13 @@ class SessionTools:
         self._sessions.saw(name, str(caller.holder))
         return await self._shown(caller, name, {"message": message})
 
-    async def join(self, caller: Caller, asked: tools.SessionJoin) -> JsonObject:
+    async def join(self, caller: Caller, asked: tools.SessionJoin) -> tools.SessionReport:
         await commit_call(self._calls, call := _call(caller, asked.session, SessionVerb.JOIN))
         self._sessions.saw(call.session, str(caller.holder))
         message = f"You joined session {call.session} of {caller.name(call.item)}."
         return await self._shown(caller, call.session, {"message": message}, asked.size)
 
-    async def note(self, caller: Caller, asked: tools.SessionNote) -> JsonObject:
+    async def note(self, caller: Caller, asked: tools.SessionNote) -> tools.SessionOutcome:
         name, session = await self._current(caller, asked.session)
         call, by = _call(caller, name, SessionVerb.NOTE), str(caller.holder)
         kind, words = NoteKind(asked.kind), checked("note", asked.text)
@@ -99,7 +100,7 @@ class SessionTools:
         message = f"Noted as {note.id} in session {name} of {caller.name(session.item)}.{before}"
         return self._done(caller, name, message) | {"id": note.id}
 
-    async def show(self, caller: Caller, asked: tools.SessionShow) -> JsonObject:
+    async def show(self, caller: Caller, asked: tools.SessionShow) -> tools.SessionReport:
         name, session = await self._current(caller, asked.session)
         if asked.timestamp is None:
             message = f"Session {name} of {caller.name(session.item)}."
@@ -109,26 +110,24 @@ class SessionTools:
         joined = [one.name for one in session.participants if one.since <= at]
         message = f"Session {name} of {caller.name(session.item)} as of {timestamp(at)}."
         past = {"as_of": timestamp(at), "since": view.since(session, at, then, now)}
-        result = (
-            self._done(caller, name, message) | past | view.body(then, joined, set(), asked.size)
-        )
-        return fitted(result, asked.size, view.LISTS, ("pad",))
+        body = view.body(then, joined, set(), asked.size)
+        return _report({**self._done(caller, name, message), **past, **body}, asked.size)
 
-    async def rows(self, caller: Caller, asked: tools.SessionList) -> JsonObject:
+    async def rows(self, caller: Caller, asked: tools.SessionList) -> tools.SessionRows:
         item = caller.item(asked.item) if asked.item else None
         found = sorted(
             (one.closed is not None, -one.index, name, one)
             for name, one in SESSIONS.of(caller.state).items()
             if one.item.repo in caller.sees and item in (None, one.item)
         )
-        listed = [
-            view.head(caller, name, one) | {"participants": [who.name for who in one.participants]}
+        listed: list[tools.SessionRow] = [
+            {**view.head(caller, name, one), "participants": [who.name for who in one.participants]}
             for *_, name, one in found[:LISTED]
         ]
         more = f"; the first {LISTED} are listed, so name an issue" if found[LISTED:] else ""
         return {"ok": True, "message": f"Sessions: {len(found)}{more}.", "sessions": listed}
 
-    async def restore(self, caller: Caller, asked: tools.SessionRestore) -> JsonObject:
+    async def restore(self, caller: Caller, asked: tools.SessionRestore) -> tools.SessionReport:
         (name, session, at), new = _then(caller, asked.session, asked.timestamp), self._new_id()
         call = replace(_call(caller, name, SessionVerb.OPEN), session=new, source=Source(name, at))
         then, now = await self._sessions.contents(name, at), await self._sessions.contents(name)
@@ -146,12 +145,12 @@ class SessionTools:
         more = {"message": message, "since": view.since(session, at, then, now)}
         return await self._shown(caller, new, more)
 
-    async def erase(self, caller: Caller, asked: tools.SessionErase) -> JsonObject:
+    async def erase(self, caller: Caller, asked: tools.SessionErase) -> tools.SessionOutcome:
         call, what = _call(caller, asked.session, SessionVerb.ERASE), asked.note.strip().lower()
         message = await _erase(caller, call, what, self._calls, self._sessions)
         return self._done(caller, call.session, message)
 
-    async def close(self, caller: Caller, asked: tools.SessionClose) -> JsonObject:
+    async def close(self, caller: Caller, asked: tools.SessionClose) -> tools.SessionOutcome:
         await commit_call(self._calls, call := _call(caller, asked.session, SessionVerb.CLOSE))
         notes = (await self._sessions.contents(call.session)).notes
         result = "It has no findings or decisions to propose."
@@ -174,17 +173,17 @@ class SessionTools:
 
     async def _shown(
         self, caller: Caller, name: SessionId, more: JsonObject, size: int = tools.SIZE
-    ) -> JsonObject:
+    ) -> tools.SessionReport:
         contents, session = await self._sessions.contents(name), _named(caller, name)[1]
-        result = self._done(caller, name, "") | more
+        result = {**self._done(caller, name, ""), **more}
         result["sync"] = view.sync(name, session, self._sessions)
         if session.strategy is Strategy.EVENTUAL:
             result["path"] = f"/sessions/{name}"
         joined = [one.name for one in session.participants]
         result |= view.body(contents, joined, self._sessions.present(name), size)
-        return fitted(result, size, view.LISTS, ("pad",))
+        return _report(result, size)
 
-    def _done(self, caller: Caller, name: SessionId, message: str) -> JsonObject:
+    def _done(self, caller: Caller, name: SessionId, message: str) -> tools.SessionOutcome:
         session = _named(caller, name)[1]
         warned = [*warnings(session, self._sessions.filled(name), caller.ports.now())]
         warned += [MISSING] if self._sessions.is_missing(name) else []
@@ -197,6 +196,10 @@ class SessionTools:
 
     def _new_id(self) -> SessionId:
         return SessionId(self._calls.salt()[-4:].hex())
+
+
+def _report(result: JsonObject, size: int) -> tools.SessionReport:
+    return cast("tools.SessionReport", fitted(result, size, view.LISTS, ("pad",)))
 
 
 async def commit_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:

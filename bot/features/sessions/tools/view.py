@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.errors import Outage
+from bot.features.sessions.tools.arguments import SessionHead
 from bot.features.sessions.yjs.service import Sessions, is_heard
 from bot.messaging.events.formats import timestamp
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
@@ -24,7 +25,7 @@ NEAREST = 3
 """Sessions in the context of an issue."""
 
 
-def head(caller: Caller, name: SessionId, session: Session) -> JsonObject:
+def head(caller: Caller, name: SessionId, session: Session) -> SessionHead:
     return {
         "session": name,
         "item": str(caller.name(session.item)),

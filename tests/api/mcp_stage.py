@@ -1,0 +1,64 @@
+"""For tests of MCP: ``/mcp`` on a port with one function in place of the bot, and what clients check."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import jsonschema_rs
+import pytest
+from starlette.applications import Starlette
+from starlette.routing import Route
+
+from bot.api.mcp_route import McpEndpoint
+from bot.api.mcp_tools import output_schema
+from bot.api.operation import Tool
+from bot.api.operator import Operator
+from bot.api.rpc.server import Endpoint, Run
+from bot.api.server import Server, listen, url_of
+from bot.config.messaging import McpSettings
+from bot.log.memory import Memory
+from bot.log.solo import Solo
+from bot.messaging.group import Group
+from bot.messaging.tokens import Tokens
+from bot.operations import TOOLS
+from bot.record.clients import Grant
+from bot.system.clock import wall_clock
+from bot.vocabulary import DAY, ReplicaId
+
+
+@cache
+def validator(tool: Tool[Any, Any]) -> Any:
+    """Clients throw away a result that does not fit the tool's output schema."""
+    return jsonschema_rs.validator_for(output_schema(tool))
+
+
+def installed(*parts: str) -> Path:
+    """A path below the folder that ``make clients`` fills with the programs for MCP."""
+    folder = Path(__file__).parents[2] / ".clients/mcp"
+    if not folder.exists():
+        pytest.skip("no other clients here: make clients")
+    return folder.joinpath(*parts)
+
+
+@asynccontextmanager
+async def serving(run: Run) -> AsyncIterator[tuple[str, str]]:
+    """The address of ``/mcp`` and ``/rpc``, and an agent's token."""
+    history = Memory(frozenset())
+    log = Solo(history, ReplicaId("replica-1"), wall_clock)
+    await log.claim()
+    tokens = Tokens(history, log, Group())
+    mcp = McpEndpoint(TOOLS, run, tokens, Operator("t", run), McpSettings(deadline=DAY))
+    rpc = Endpoint(TOOLS.values(), run, lambda _: Grant("a", agent=True), tokens.group)
+    routes = [Route("/mcp", mcp), Route("/rpc", rpc.answer, methods=["POST"])]
+    with listen("127.0.0.1", 0) as listening:
+        url, server = url_of(listening), Server(Starlette(routes=routes))
+        work = asyncio.create_task(server.serve(sockets=[listening]))
+        try:
+            yield url, await tokens.add(Grant("a", agent=True))
+        finally:
+            server.should_exit = True
+            await work
+            await log.close()

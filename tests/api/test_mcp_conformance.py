@@ -1,0 +1,90 @@
+"""The scenarios of ``@modelcontextprotocol/conformance`` that need no fixtures, against a running bot."""
+
+import asyncio
+import json
+import os
+import subprocess
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager, closing, suppress
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import pytest
+
+from tests.api.mcp_stage import installed
+from tests.cli.living import lived_in, sandbox
+from tests.end_to_end.process import Served, begin
+from tests.end_to_end.test_mcp import agent
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+BOTH = ("tools-list", "dns-rebinding-protection", "server-sse-multiple-streams")
+SCENARIOS = {
+    "2025-11-25": ("server-initialize", "server-session-lifecycle", "ping", *BOTH),
+    "2026-07-28": ("server-stateless", "caching", "http-header-validation", *BOTH),
+}
+NEED_FIXTURES = {
+    "sep-2549-prompts-list-caching-hints",
+    "sep-2549-resources-list-caching-hints",
+    "sep-2549-resources-templates-list-caching-hints",
+    "sep-2575-http-server-no-independent-requests-on-stream",
+    "sep-2575-missing-capability-http-400",
+    "sep-2575-server-no-log-without-loglevel",
+    "sep-2575-server-rejects-undeclared-capability",
+}
+"""Checks within those scenarios that need prompts, resources or the suite's own tools. ecos has none."""
+
+
+@asynccontextmanager
+async def with_token(url: str, token: str) -> AsyncIterator[str]:
+    """A proxy that adds the header, for which the suite has no option, and passes all else on unchanged."""
+    line, bot = b" /mcp HTTP/1.1\r\n", urlsplit(url)
+
+    async def copy(source: asyncio.StreamReader, target: asyncio.StreamWriter) -> None:
+        with closing(target), suppress(ConnectionError):
+            while data := await source.read(2**16):
+                target.write(
+                    data.replace(line, line + f"Authorization: Bearer {token}\r\n".encode())
+                )
+
+    async def connected(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        answers, requests = await asyncio.open_connection(bot.hostname, bot.port)
+        await asyncio.gather(copy(reader, requests), copy(answers, writer))
+
+    async with await asyncio.start_server(connected, "127.0.0.1", 0) as proxy:
+        yield f"http://127.0.0.1:{proxy.sockets[0].getsockname()[1]}/mcp"
+
+
+@pytest.fixture
+def path() -> dict[str, str]:
+    """The variable that finds Node 22."""
+    variables = {"PATH": f"{installed('node/bin')}{os.pathsep}{os.environ['PATH']}"}
+    version = subprocess.check_output(["node", "--version"], env=variables, text=True)
+    if int(version[1:].partition(".")[0]) < 22:
+        pytest.skip("the suite needs Node 22: install it or micromamba, and run make clients")
+    return variables
+
+
+@pytest.mark.parametrize("revision", SCENARIOS)
+async def test_the_scenarios_pass(tmp_path: Path, path: dict[str, str], revision: str) -> None:
+    suite = (str(installed("node_modules/.bin/conformance")), "server", "--timeout", "300000")
+    async with (
+        sandbox(tmp_path) as life,
+        lived_in(life) as bot,
+        with_token(bot.url, (await agent(life, bot))["ECOS_TOKEN"]) as url,
+    ):
+        for scenario in SCENARIOS[revision]:
+            options = ("--url", url, "--spec-version", revision, "--scenario", scenario)
+            folder = str(tmp_path / scenario)
+            await Served(await begin(path, *options, "-o", folder, command=suite), "").ends()
+
+    failed = {}
+    for scenario in SCENARIOS[revision]:
+        (report,) = (tmp_path / scenario).rglob("checks.json")
+        checks = json.loads(report.read_text("utf-8"))
+        failed |= {
+            check["id"]: check.get("errorMessage")
+            for check in checks
+            if check["status"] in ("FAILURE", "WARNING") and check["id"] not in NEED_FIXTURES
+        }
+        assert "SUCCESS" in {check["status"] for check in checks}, checks
+    assert failed == {}

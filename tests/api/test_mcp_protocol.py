@@ -1,0 +1,164 @@
+"""The messages of MCP: revisions, errors and cancellation."""
+
+import asyncio
+import json
+import subprocess
+from base64 import b64encode
+from typing import Any
+
+import httpx
+import pytest
+
+from bot.api.mcp_request import CAPABILITIES, REVISION, ProtocolError, read_request
+from bot.api.mcp_server import McpServer, Peer
+from bot.features.claims.operations import NEXT
+from bot.operations import TOOLS
+from tests.api.mcp_stage import serving
+from tests.end_to_end.process import Served, begin
+
+pytestmark = pytest.mark.anyio
+NEW = "2026-07-28"
+META = {REVISION: NEW, CAPABILITIES: {}}
+HEADERS = {"mcp-protocol-version": NEW, "mcp-method": "tools/call", "mcp-name": "ready"}
+
+
+def message(method: str, number: object = 1, **params: object) -> dict[str, object]:
+    return {"jsonrpc": "2.0", "method": method, "params": params} | (
+        {} if number is None else {"id": number}
+    )
+
+
+def call(name: object = "ready", number: object = 1, **more: object) -> dict[str, object]:
+    return message("tools/call", number, name=name, **more)
+
+
+def cancellation(number: object) -> dict[str, object]:
+    return message("notifications/cancelled", None, requestId=number)
+
+
+class Waiting:
+    """A bot in which ``next`` never ends. ``events`` says when one begins and when it is cancelled."""
+
+    def __init__(self) -> None:
+        self.events: asyncio.Queue[str] = asyncio.Queue()
+
+    async def run(self, tool: Any, *_: Any) -> dict[str, Any]:
+        if tool is NEXT:
+            self.events.put_nowait("begun")
+            try:
+                await asyncio.Event().wait()
+            finally:
+                self.events.put_nowait("cancelled")
+        return {"ok": True}
+
+
+async def answer(sent: object, headers: dict[str, str] | None) -> tuple[int, Any]:
+    request = read_request(json.dumps(sent).encode())
+    reply = await McpServer(TOOLS).answer(request, Peer(Waiting().run, None, headers))
+    return reply.status, json.loads(reply.body)
+
+
+@pytest.mark.parametrize(
+    ("sent", "headers", "status", "code"),
+    [
+        (call("take"), {}, 200, -32602),
+        (call(["ready"]), {}, 200, -32602),
+        (call(arguments=[1]), {}, 200, -32602),
+        (message("tools/list", cursor="2"), {}, 200, -32602),
+        (message("prompts/list"), {}, 200, -32601),
+        (call(), {"mcp-protocol-version": "2030-01-01"}, 400, -32022),
+        (call(), HEADERS, 400, -32602),
+        (message("server/discover"), None, 400, -32602),
+        (call(_meta={REVISION: NEW}), HEADERS, 400, -32602),
+        (call(_meta=META | {REVISION: "2030-01-01"}), None, 400, -32022),
+        (call(_meta=META), {}, 400, -32020),
+        (call(_meta=META), HEADERS | {"mcp-method": "tools/list"}, 400, -32020),
+        (call(_meta=META), HEADERS | {"mcp-name": "next"}, 400, -32020),
+        (call(_meta=META), HEADERS | {"mcp-name": "=?base64?é?="}, 400, -32020),
+        (message("ping", _meta=META), None, 404, -32601),
+    ],
+)
+async def test_an_error_has_the_specified_code(
+    sent: object, headers: dict[str, str] | None, status: int, code: int
+) -> None:
+    got, reply = await answer(sent, headers)
+    assert (got, reply["id"], reply["error"]["code"]) == (status, 1, code)
+
+
+@pytest.mark.parametrize(
+    ("body", "code"),
+    [
+        (b"{", -32700),
+        (b"1" * 5_000, -32700),
+        (json.dumps([call()]).encode(), -32600),
+        (json.dumps(call(number=True)).encode(), -32600),
+        (json.dumps(call() | {"id": None}).encode(), -32600),
+        (json.dumps(call() | {"params": []}).encode(), -32600),
+    ],
+    ids=lambda value: str(value)[-20:],
+)
+def test_what_is_no_request_is_refused(body: bytes, code: int) -> None:
+    with pytest.raises(ProtocolError) as refused:
+        read_request(body)
+    assert refused.value.error["code"] == code
+
+
+async def test_each_revision_gets_its_form() -> None:
+    for asked, agreed in (("2024-11-05", "2024-11-05"), (NEW, "2025-11-25")):
+        _, reply = await answer(message("initialize", protocolVersion=asked), {})
+        assert reply["result"]["protocolVersion"] == agreed
+    assert (await answer(message("ping"), {}))[1]["result"] == {}
+    encoded = HEADERS | {"mcp-name": f"=?base64?{b64encode(b'ready').decode()}?="}
+    assert (await answer(call(_meta=META), encoded))[1]["result"]["resultType"] == "complete"
+    about = (await answer(message("server/discover", _meta=META), None))[1]["result"]
+    assert (about["supportedVersions"][0], about["cacheScope"]) == (NEW, "private")
+
+
+async def test_over_http_a_call_ends_with_its_connection_or_its_own_clients_cancellation() -> None:
+    bot = Waiting()
+    async with serving(bot.run) as (url, token), httpx.AsyncClient(trust_env=False) as web:
+
+        async def post(sent: object, session: str = "") -> httpx.Response:
+            headers = {"authorization": f"Bearer {token}", "mcp-session-id": session}
+            return await web.post(f"{url}/mcp", json=sent, headers=headers, timeout=None)
+
+        mine, others = [
+            (await post(message("initialize"))).headers["mcp-session-id"] for _ in range(2)
+        ]
+        waiting = asyncio.create_task(post(call("next", 7), mine))
+        assert await bot.events.get() == "begun"
+        await post(cancellation(7), others)
+        await post(cancellation(8), mine)
+        assert bot.events.empty()
+        await post(cancellation(7), mine)
+        assert (await bot.events.get(), (await waiting).content) == ("cancelled", b"")
+
+        waiting = asyncio.create_task(post(call("next")))
+        assert await bot.events.get() == "begun"
+        waiting.cancel()
+        assert await bot.events.get() == "cancelled"
+
+
+@pytest.mark.long
+async def test_over_stdio_calls_go_on_beside_one_that_waits_until_it_is_cancelled() -> None:
+    bot = Waiting()
+    async with serving(bot.run) as (url, token):
+        process = await begin({"ECOS_URL": url, "ECOS_TOKEN": token}, "mcp", stdin=subprocess.PIPE)
+        calls, replies = process.stdin, process.stdout
+        assert calls is not None
+        assert replies is not None
+
+        calls.write(json.dumps(call("next", "a")).encode() + b"\n")
+        assert await bot.events.get() == "begun"
+        calls.write(b"\n{\n" + json.dumps(call("ready", "b")).encode() + b"\r\n")
+        assert json.loads(await replies.readline())["error"]["code"] == -32700
+        assert json.loads(await replies.readline())["id"] == "b"
+        calls.write(json.dumps(cancellation("a")).encode() + b"\n")
+        assert await bot.events.get() == "cancelled"
+
+        calls.write(json.dumps(call("next", "c")).encode() + b"\n")
+        assert await bot.events.get() == "begun"
+        calls.close()
+        ended = Served(process, "")
+        assert (await ended.ends(), ended.out, ended.err) == (0, "", "")
+        assert await bot.events.get() == "cancelled"

@@ -1,0 +1,53 @@
+"""The list of tools, as a client gets it."""
+
+import subprocess
+
+import pytest
+
+from bot.api.arguments import failure
+from bot.api.mcp_request import compact
+from bot.api.mcp_tools import described
+from bot.errors import UserMistake
+from bot.operations import TOOLS
+from tests.api.mcp_stage import installed, validator
+
+LISTED = [*map(described, TOOLS.values())]
+COUNT = """
+const encoding = require("js-tiktoken").getEncoding("o200k_base");
+console.log(encoding.encode(require("fs").readFileSync(0, "utf8")).length);
+"""
+
+
+def test_each_tool_has_a_title_and_a_typed_result() -> None:
+    assert [name for name, tool in TOOLS.items() if not tool.title] == []
+    assert [tool["name"] for tool in LISTED if len(tool["outputSchema"]["properties"]) < 4] == []
+    assert "$ref" not in compact(LISTED)
+
+
+def test_an_output_schema_allows_a_refusal_and_more_fields_but_no_wrong_type() -> None:
+    for tool in TOOLS.values():
+        validator(tool).validate({**failure(UserMistake("no")), "newer": 1})
+    assert not validator(TOOLS["ready"]).is_valid({"ok": True, "ready": [{"title": 1}]})
+
+
+def test_only_what_closes_or_erases_needs_approval() -> None:
+    """By the rule of Codex, the strictest client known."""
+    hints = {tool["name"]: tool["annotations"] for tool in LISTED}
+    asked = {
+        name
+        for name, hint in hints.items()
+        if hint["destructiveHint"] or (hint["openWorldHint"] and not hint["readOnlyHint"])
+    }
+    assert asked == {"done", "session_erase", "session_close"}
+
+
+@pytest.mark.long
+def test_the_list_takes_fewer_than_2500_tokens() -> None:
+    read = [
+        {key: value for key, value in tool.items() if key not in ("outputSchema", "annotations")}
+        for tool in LISTED
+    ]
+    command = ["node", "--eval", COUNT]
+    tokens = int(subprocess.check_output(command, input=compact(read).encode(), cwd=installed()))
+    print(f"{len(read)} tools take {tokens} tokens")
+    assert tokens < 2_500
