@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field
 from itertools import islice
+from typing import cast
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
@@ -143,12 +144,11 @@ class _Collector:
         return found
 
 
-async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) -> JsonObject:
-    item, state, collect = (
-        caller.item(asked.item),
-        caller.state,
-        _Collector(caller, asked.untrusted),
-    )
+async def context(
+    sessions: SessionsNear, caller: Caller, asked: tools.Context
+) -> tools.ContextReport:
+    item, state = caller.item(asked.item), caller.state
+    collect = _Collector(caller, asked.untrusted)
     ends = (
         (link, other_end(link, item))
         for link in state.links_at(item)
@@ -177,4 +177,5 @@ async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) 
     collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
     result = fitted(result, asked.size, LISTS, ("text", "title"))
-    return result | {"comments": result["decisions"]}  # its older name; the size counts it once
+    # One list under its new and its old name. The size counts it once.
+    return cast("tools.ContextReport", result | {"comments": result["decisions"]})
