@@ -120,16 +120,15 @@ def with_quotes_marked(source: str) -> str:
     source = re.sub(r"(?i)<blockquote\b[^<>]*>", rf"\g<0>{QUOTE_MARK} ", source)
     if not _MAY_QUOTE.search(source):
         return source
-    lines, end = _LINE.findall(source), 0
+    lines, end, marks = _LINE.findall(source), 0, dict[int, str]()
     for token in _parser(inline=False).parse(source):
         if token.type == "blockquote_open" and token.map and token.map[0] >= end:
             line = lines[token.map[0]]
-            indent = line.index(">")
-            if not _ALERT.fullmatch(line, indent):
-                lines[token.map[0]] = (
-                    f"{line[:indent]}> {QUOTE_MARK}\n{' ' * indent}{line[indent:]}"
-                )
-                end = token.map[1]
+            if not (token.level == 0 and _ALERT.fullmatch(line.lstrip())):
+                marks[token.map[0]], end = line[: line.index(">")], token.map[1]
+    for number, indent in marks.items():
+        quote = lines[number][len(indent) :]
+        lines[number] = f"{indent}> {QUOTE_MARK}\n{' ' * len(indent)}{quote}"
     return "".join(lines)
 
 
