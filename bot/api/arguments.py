@@ -9,7 +9,7 @@ from bot.errors import UserMistake
 
 JsonObject = dict[str, Any]
 Item = Annotated[str, Meta(max_length=300, description="REPO#12, owner/repo#12 or its URL")]
-SIZES = {"note": 4_000, "title": 256, "body": 20_000}
+SIZES = {"note": 4_000, "question": 4_000, "title": 256, "body": 20_000}
 """Characters, at most."""
 
 

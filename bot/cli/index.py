@@ -70,6 +70,8 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("context", "Read an issue with its plan, blockers and notes", "web#7", TOOL),
         Entry("note", "Leave a note for the next worker", "web#7 'The cache is stale'", TOOL),
         Entry("discovered", "File an issue that you found", "'Login test is flaky'", TOOL),
+        Entry("block", "Give an issue back until another is done", "web#7 api#3", TOOL),
+        Entry("ask", "Ask a person, and put the issue on hold", "web#7 'UUID or token?'", TOOL),
         Entry("release", "Give up your claim", "web#7", TOOL),
         Entry("done", "Finish the issue that you hold", "web#7 --pull-request web#8", TOOL),
         Entry("inbox", "List your claims and offers", "--follow", TOOL),

@@ -51,6 +51,9 @@ VERSIONS: Mapping[str, int] = {
     "draft-asked": 2,
     "draft-ended": 2,
     "section-declined": 2,
+    "rule-silenced": 2,
+    "silence-confirmed": 2,
+    "digest-shown": 2,
     "decided": 2,
     "done": 2,
 }
@@ -60,6 +63,9 @@ STEPS: Mapping[tuple[str, int], Step] = {
     ("draft-asked", 1): _same,
     ("draft-ended", 1): _same,
     ("section-declined", 1): _same,
+    ("rule-silenced", 1): _same,
+    ("silence-confirmed", 1): _same,
+    ("digest-shown", 1): _same,
     ("decided", 1): _decided,
     ("done", 1): _done,
 }

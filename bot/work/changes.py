@@ -8,13 +8,14 @@ from bot.state import keys
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
+from bot.state.feature_tables.holds import HOLDS
 from bot.state.feature_tables.plans import DIGESTS, ENTRIES, TRACKED
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 
-_SPREADING, _OWN = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES), (CLAIMS, LAPSES)
+_SPREADING, _OWN = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES), (CLAIMS, LAPSES, *HOLDS)
 TABLES = (*_SPREADING, *_OWN)
 
 

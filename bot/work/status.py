@@ -16,6 +16,7 @@ from bot.state import repo_settings
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.branches import has_change_of, is_on_side_branch
 from bot.state.feature_tables.claims import Stage, Taken, marked, taken
+from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.plans import DIGESTS
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
@@ -51,6 +52,9 @@ class Why(StrEnum):
     UNMERGED = "unmerged"
     REPLACED = "replaced"
     """Closed as a duplicate."""
+    QUESTION = "question"
+    DROP_PROPOSED = "drop-proposed"
+    GIVEN_BACK = "given-back"
     LABEL = "label"
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
@@ -74,6 +78,9 @@ STATUS_OF = {
     Why.NOT_PLANNED: Status.DROPPED,
     Why.UNMERGED: Status.DROPPED,
     Why.REPLACED: Status.DROPPED,
+    Why.QUESTION: Status.ON_HOLD,
+    Why.DROP_PROPOSED: Status.ON_HOLD,
+    Why.GIVEN_BACK: Status.ON_HOLD,
     Why.LABEL: Status.ON_HOLD,
     Why.DUPLICATE: Status.ON_HOLD,
     Why.PARENT_DROPPED: Status.ON_HOLD,
@@ -95,7 +102,7 @@ STATUS_OF = {
 class Reason:
     """``items``: the blockers, parts, pull request, parent or original in question. ``through``: the parent that has
     the dependency, if it is inherited. ``taken``: who works on the item. ``label``: as the configuration spells it.
-    ``plan``: the issue whose entry states the dependency.
+    ``plan``: the issue whose entry states the dependency. ``asker``: whose question is open.
     """
 
     why: Why
@@ -104,6 +111,7 @@ class Reason:
     taken: Taken | None = None
     label: str = ""
     plan: IssueId | None = None
+    asker: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -203,6 +211,11 @@ class Work(Graph):
             yield from self._under_way(item)
 
     def _on_hold(self, item: IssueId) -> Iterator[Reason]:
+        if question := open_question(item, self.state):
+            why = Why.DROP_PROPOSED if question.not_planned else Why.QUESTION
+            yield Reason(why, asker=str(question.by))
+        if excess_releases(item, self.state):
+            yield Reason(Why.GIVEN_BACK)
         yield from (Reason(Why.LABEL, label=one) for one in self._hold_labels(item))
         originals = sorted(self.near(item).originals)
         if standing := tuple(one for one in originals if self._outlives(one, item)):

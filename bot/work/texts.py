@@ -34,6 +34,7 @@ def reason_words(reason: Reason, name: Name, language: Language = Language.ENGLI
         through=name(reason.through) if reason.through else "",
         taken=taken_words(reason.taken, language) if reason.taken else "",
         label=reason.label,
+        asker=reason.asker,
         plan=name(reason.plan) if reason.plan else "",
     )
 

@@ -30,6 +30,8 @@ class Issue:
     labelled: bool = False
     pull: str = ""
     open: bool = True
+    asked: bool = False
+    blocked: bool = False
 
     @property
     def holder(self) -> str:
@@ -96,10 +98,14 @@ def _called(issue: Issue, call: Call) -> Issue | None:
         return issue
     if call.what == "claim":
         free = issue.open and not issue.holder and issue.lapses < 3
+        free = free and not (issue.asked or issue.blocked)
         new = Claim(call.by, call.token or UNKNOWN, call.lasting)
         return replace(issue, claim=new) if free else None
     if claim is None or (claim.holder, claim.token) != (call.by, call.token):
         return None
+    if call.what in ("asked", "blocked"):
+        asked, blocked = call.what == "asked", call.what == "blocked"
+        return replace(issue, claim=None, asked=asked, blocked=blocked)
     ends = {"release": None, "done": replace(claim, done=True)}
     return replace(issue, claim=ends.get(call.what, claim))
 
@@ -110,9 +116,11 @@ def _done(issue: Issue, deed: Deed) -> Issue:
     alive = _renewed(issue) if own else issue
     match deed.what:
         case "/ecos claim for 1h" if not issue.holder:
-            return replace(issue, claim=Claim(f"@{by}", UNKNOWN, 60), lapses=0)
+            return replace(issue, claim=Claim(f"@{by}", UNKNOWN, 60), lapses=0, asked=False)
         case "/ecos release" if claim is None:
-            return replace(issue, lapses=0)
+            return replace(issue, lapses=0, asked=False)
+        case "Any news?" if issue.asked:
+            return replace(issue, lapses=0, asked=False)
         case "/ecos release" if own or by == MAINTAINER:
             return replace(issue, claim=None)
         case "assign":

@@ -6,6 +6,7 @@ The judge is ``claim_model``. It learns what callers are told and what GitHub sh
 import asyncio
 import re
 from contextlib import suppress
+from dataclasses import replace
 from random import Random
 from typing import Any
 
@@ -36,6 +37,7 @@ LASTINGS = (6, 15, 15, 24)
 """Minutes. Like a person's hour, each ends at ``EXPIRY`` in a round; the issues are looked at 20 s before and after."""
 GAPS = (0, 0, 0, 3, 8, 100, 300)
 COMMENTS = ("Any news?", "Any news?", "/ecos claim for 1h", "/ecos release")
+ENDINGS = {"Release": "release", "Done": "done", "Ask": "asked", "Block": "blocked"}
 ALONE = ("label", "abandon", "merge", "reopen")
 """These take ecos several steps, and the model one, so nobody calls meanwhile."""
 
@@ -113,9 +115,9 @@ class Play:
         ok, meant = answer.get("ok"), getattr(asked, "item", answer.get("item") if answer else item)
         if meant != item:
             return Call("elsewhere", who, True if answer else None)
-        told = "".join(re.findall(r"(?:by|to|of) `(@?\w+)`", answer.get("message", "")))
+        told = "".join(re.findall(r"(?:by|to|work of) `(@?\w+)`", answer.get("message", "")))
         if token := getattr(asked, "token", None):
-            what = {"Release": "release", "Done": "done"}.get(type(asked).__name__, "keep")
+            what = ENDINGS.get(type(asked).__name__, "keep")
             return Call(what, who, ok, token, told=told)
         if ok:
             self.tokens.append((who, item, answer["token"]))
@@ -174,6 +176,26 @@ class Play:
         self.possible[item] = left
 
 
+class HoldingPlay(Play):
+    """Agents also ask and block. Each round has its own blocker, which is closed at its end."""
+
+    def act(self) -> None:
+        self.blocker = self.harness.open("anna", "FLUENCE", "A blocker")
+        self.harness.wait(5_000)
+        super().act()
+        self.harness.does(acts.CloseIssue, "anna", self.blocker)
+        for item in ITEMS:
+            self.keep(item, {replace(issue, blocked=False) for issue in self.possible[item]})
+
+    def request(self) -> tuple[str, Arguments]:
+        who, asked = super().request()
+        if isinstance(asked, tools.Release):
+            item, token = asked.item, asked.token
+            holds = tools.Ask(item, "Which?", token), tools.Block(item, self.blocker, token)
+            return who, self.dice.choice(holds)
+        return who, asked
+
+
 def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
     """Its holder, assignees and labels."""
     claimant = issue.claim.holder if issue.claim else ""
@@ -187,6 +209,12 @@ def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
 @pytest.mark.parametrize("seed", [*SEEDS, *range(4, 100 if LONG else 4)])
 def test_the_model_explains_all_that_is_seen(seed: int) -> None:
     Play(seed).run()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(12))
+def test_the_model_explains_blocks_and_questions(seed: int) -> None:
+    HoldingPlay(seed).run()
 
 
 def forgetful(replica: Replica, recover: Any = Replica.recover) -> None:

@@ -180,7 +180,10 @@ def _context(result: Result) -> Iterator[str]:
 
 
 def _entry(one: Result) -> Iterator[str]:
-    about = ", ".join(filter(None, (one.get("state"), one.get("by"), minute(one.get("at", "")))))
+    kind = None if "session" in one else one.get("kind")
+    about = ", ".join(
+        filter(None, (kind or one.get("state"), one.get("by"), minute(one.get("at", ""))))
+    )
     if "session" in one:
         yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
     else:
@@ -233,7 +236,16 @@ LINES: dict[Operation[Any, Any], Callable[[Result], Iterator[str]]] = {
     claims.CONTEXT: _context,
     claims.INBOX: _inbox,
     **dict.fromkeys(
-        (claims.NEXT, claims.CLAIM, claims.NOTE, claims.DISCOVERED, claims.RELEASE, claims.DONE),
+        (
+            claims.NEXT,
+            claims.CLAIM,
+            claims.NOTE,
+            claims.DISCOVERED,
+            claims.RELEASE,
+            claims.DONE,
+            claims.BLOCK,
+            claims.ASK,
+        ),
         _text_lines,
     ),
 }

@@ -12,6 +12,7 @@ from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
 from bot.state.cycles import components, cycle_through
 from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, marked
+from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
 from bot.work.plan import can_be_closed, progress
 from bot.work.status import Status, is_dropped
@@ -23,6 +24,17 @@ ECHO = HOUR
 """An update this soon after a dependency ended is assumed to be ecos's own, such as removing its label."""
 STALE_DAYS = 14
 SCOPE_DAYS, SCOPE_ITEMS, SCOPE_SHARE = 28, 3, 0.2
+
+
+def held(item: IssueId, work: OpenWork) -> Signal | None:
+    """An agent's open question or proposal, or that agents kept giving ``item`` back."""
+    if question := open_question(item, work.state):
+        rule, since = Concern.NOT_PLANNED if question.not_planned else Concern.QUESTION, question.at
+        return Signal(rule, item, since, (), (), 1 + len(work.around(item).dependents))
+    if times := excess_releases(item, work.state):
+        weight = 1 + len(work.around(item).dependents)
+        return Signal(Concern.GIVEN_BACK, item, times[-1], (), (len(times),), weight)
+    return None
 
 
 def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:

@@ -7,6 +7,8 @@ from bot.features.awareness import concerns
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.holds import HOLDS, open_question
+from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Instant, IssueId, ItemState
 
@@ -16,7 +18,15 @@ NAMED = 3
 """The most items of a list that a sentence names."""
 
 _RANK = {rule: rank for rank, rule in enumerate(Concern)}
-_IDLE = {Concern.CRITICAL_PATH, Concern.UNBLOCKED, Concern.UNOWNED, Concern.STALE}
+_ASKED = {Concern.QUESTION, Concern.NOT_PLANNED}
+_IDLE = {
+    *_ASKED,
+    Concern.GIVEN_BACK,
+    Concern.CRITICAL_PATH,
+    Concern.UNBLOCKED,
+    Concern.UNOWNED,
+    Concern.STALE,
+}
 """These rules all say that an item makes no progress, so an item gets only the first that applies."""
 
 
@@ -28,7 +38,8 @@ def signals(audience: Audience) -> list[Signal]:
     planned = work.under(work.masters & items)
     linked = {one for one in items if one in audience.state.links_of}
     parents = {one for item in linked for one in work.around(item).parents}
-    found = _found(linked, planned, parents, work)
+    held = {item for table in HOLDS for item in table.of(audience.state) if item in items}
+    found = _found(linked | held, planned, parents, work)
     return _ranked((*found, *concerns.orphans(items, planned, work)), work)
 
 
@@ -52,6 +63,7 @@ def _found(
     yield from concerns.circles(items, work)
     yield from (concerns.closed_parent(one, work) for one in parents)
     for item in items:
+        yield concerns.held(item, work)
         yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
     for item in planned:
         if item in work.masters:
@@ -122,7 +134,12 @@ def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]
-    if signal.rule not in (Concern.STALE, Concern.ORPHAN, Concern.CLOSABLE):
+    if signal.rule in _ASKED:
+        question = open_question(signal.item, audience.state)
+        words = audience.words(question.text) if question else None
+        values["asker"] = str(question.by) if question else ""
+        values["words"] = Markdown(quoted(words) if words else "")
+    elif signal.rule not in (Concern.STALE, Concern.ORPHAN, Concern.CLOSABLE, Concern.GIVEN_BACK):
         names = Markdown(", ").join(map(audience.name, evidence[:NAMED]))
         rest = signal.figures[0] - NAMED if len(evidence) >= NAMED else 0
         values["names"] = say.some(names=names, rest=rest)

@@ -10,6 +10,9 @@ from bot.vocabulary import Instant, IssueId
 class Concern(StrEnum):
     """The ids of the awareness rules, the most urgent first."""
 
+    QUESTION = "question"
+    NOT_PLANNED = "not-planned"
+    GIVEN_BACK = "given-back"
     CIRCLE = "circle"
     DROPPED = "dropped"
     CRITICAL_PATH = "critical-path"
@@ -23,6 +26,9 @@ class Concern(StrEnum):
 
 
 FIGURES = {
+    Concern.QUESTION: (),
+    Concern.NOT_PLANNED: (),
+    Concern.GIVEN_BACK: ("times",),
     Concern.CIRCLE: ("others", "of_parts"),
     Concern.CRITICAL_PATH: ("waiting", "has_worker"),
     Concern.UNBLOCKED: ("days",),

@@ -9,6 +9,7 @@ from bot.features.claims.facts import (
     HolderAddressed,
     LapsesCleared,
     MarksObserved,
+    has_lapses,
 )
 from bot.features.claims.inbounds import ClaimDue, WorkCalled
 from bot.features.claims.teams.offers import StaffingChanged
@@ -25,7 +26,6 @@ from bot.record.snapshots import Actor, ItemSnapshot, Marks
 from bot.state.events import state_of
 from bot.state.feature_tables.claims import (
     CLAIMS,
-    LAPSES,
     Marked,
     Stage,
     closers,
@@ -138,7 +138,7 @@ def _issue(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
         now = replace(now, ours=())  # who stays assigned has the issue if it is reopened
     if now != known:
         yield MarksObserved(item, now)
-    if (closed or now.theirs) and item in LAPSES.of(state):
+    if (closed or now.theirs) and has_lapses(item, state):
         yield LapsesCleared(item)
     if claim is None:
         return

@@ -172,6 +172,7 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
     if isinstance(done, WorkRefused):
         return Answer(done)
+    state = situation.after(done).known if call.verb is Verb.CLAIM and not by.agent else state
     work = for_readers(state, speaker.repository.id if speaker.repository else None, situation.now)
     if refused := forbidden(call, work):
         return Answer(refused)

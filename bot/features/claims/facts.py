@@ -2,6 +2,7 @@
 
 from enum import StrEnum
 
+from bot.features.claims.holds.facts import settle
 from bot.features.claims.teams.offers import OFFERS
 from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
@@ -12,12 +13,14 @@ from bot.state.feature_tables.claims import (
     CLAIMS,
     LAPSES,
     MARKS,
+    TERMINAL,
     Claim,
     Holder,
     Marked,
     Stage,
     marked,
 )
+from bot.state.feature_tables.holds import QUESTIONS, RELEASES
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -73,17 +76,25 @@ class ClaimStaged(Fact):
     item: IssueId
     stage: Stage
     pull: IssueId | None = None
+    how: TextId | None = None
 
 
 @kind("claim-ended")
 class ClaimEnded(Fact):
+    """``waits``: the holder did not give up on ``item``, which waits for something."""
+
     item: IssueId
     end: End
+    waits: bool = False
+
+    @property
+    def given_back(self) -> bool:
+        return self.end is End.RELEASED and not self.waits
 
 
 @kind("lapses-cleared")
 class LapsesCleared(Fact):
-    """A person has looked at ``item``, so its count of expired claims is reset."""
+    """A person has looked at ``item``, so its counts of expired and released claims are reset."""
 
     item: IssueId
 
@@ -97,7 +108,7 @@ class NoteAdded(Fact):
 
 @kind("notes-copied")
 class NotesCopied(Fact):
-    """``item`` was transferred, which erases the texts at its old place. ``texts``: each note's text and its copy."""
+    """``item`` was transferred, which erases the texts at its old place. ``texts``: each text and its copy."""
 
     item: IssueId
     texts: tuple[tuple[TextId, TextId], ...]
@@ -133,6 +144,7 @@ class ConsentChanged(Fact):
 def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
     CLAIMS.put(branch, fact.item, Claim(fact.holder, index, fact.lasting, now), index)
     OFFERS.drop(branch, fact.item, index)
+    settle(branch, fact.item, index)
     if not fact.holder.agent:
         _own(branch, fact.item, fact.holder, True, index)
 
@@ -157,7 +169,8 @@ def _extend(branch: State, fact: ClaimExtended, index: Index, now: Instant) -> N
 
 def _stage(branch: State, fact: ClaimStaged, index: Index, now: Instant) -> None:
     if claim := CLAIMS.of(branch).get(fact.item):
-        CLAIMS.put(branch, fact.item, replace(claim, stage=fact.stage, pull=fact.pull), index)
+        staged = replace(claim, stage=fact.stage, pull=fact.pull, how=fact.how)
+        CLAIMS.put(branch, fact.item, staged, index)
 
 
 def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
@@ -174,6 +187,18 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
     CLAIMS.drop(branch, fact.item, index)
     if fact.end is End.EXPIRED:
         LAPSES.put(branch, fact.item, LAPSES.of(branch).get(fact.item, 0) + 1, index)
+    by_agent = claim is not None and claim.holder.agent and claim.holder != TERMINAL
+    if fact.given_back and by_agent and branch.policy.agent_rules.max_releases:
+        RELEASES.put(branch, fact.item, (*RELEASES.of(branch).get(fact.item, ()), now), index)
+
+
+def _clear(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
+    LAPSES.drop(branch, fact.item, index)
+    RELEASES.drop(branch, fact.item, index)
+
+
+def has_lapses(item: IssueId, state: State) -> bool:
+    return item in LAPSES.of(state) or item in RELEASES.of(state)
 
 
 def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
@@ -184,7 +209,11 @@ def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
 def _copy(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
     copies, notes = dict(fact.texts), NOTES.of(branch).get(fact.item, ())
     copied = tuple(replace(one, text=copies.get(one.text, one.text)) for one in notes)
-    NOTES.put(branch, fact.item, copied, index)
+    if copied:
+        NOTES.put(branch, fact.item, copied, index)
+    if questions := QUESTIONS.of(branch).get(fact.item):
+        moved = (replace(asked, text=copies.get(asked.text, asked.text)) for asked in questions)
+        QUESTIONS.put(branch, fact.item, tuple(moved), index)
 
 
 def _register(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:
@@ -209,7 +238,7 @@ FOLDS = (
     Fold(ClaimExtended, _extend),
     Fold(ClaimStaged, _stage),
     Fold(ClaimEnded, _end),
-    Fold(LapsesCleared, lambda branch, fact, index, now: LAPSES.drop(branch, fact.item, index)),
+    Fold(LapsesCleared, _clear),
     Fold(NoteAdded, _note),
     Fold(NotesCopied, _copy),
     Fold(HolderAddressed, lambda *_: None),

@@ -1,21 +1,38 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.claims import activity, expiry, filing, instances, rules, transfer, writes
+from bot.features.claims import (
+    activity,
+    expiry,
+    filing,
+    instances,
+    placing,
+    rules,
+    transfer,
+    writes,
+)
 from bot.features.claims.commands import MEANINGS, ROWS
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, NOTES
+from bot.features.claims.holds import answers, calls
+from bot.features.claims.holds import events as hold_events
+from bot.features.claims.holds import facts as hold_facts
+from bot.features.claims.holds import texts as hold_texts
 from bot.features.claims.teams import offers
 from bot.features.claims.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
-from bot.state.feature_tables.claims import HOLDING
+from bot.state.feature_tables.claims import FILERS, HOLDING
+from bot.state.feature_tables.holds import HOLDS
 
 CLAIMING = Feature(
     rows=ROWS,
     meanings=MEANINGS,
-    folds=(*FOLDS, filing.FOLD, instances.FOLD, *offers.FOLDS),
+    folds=(*FOLDS, filing.FOLD, placing.FOLD, *hold_facts.FOLDS, instances.FOLD, *offers.FOLDS),
     tables=(
         *HOLDING,
+        *HOLDS,
+        FILERS,
+        filing.UNPLACED,
         NOTES,
         AGENTS,
         CONSENTS,
@@ -24,21 +41,31 @@ CLAIMING = Feature(
         offers.OFFERS,
         offers.ROUNDS,
     ),
-    wordings=WORDINGS,
-    sentences=(*SENTENCES, *filing.SENTENCES, instances.SENTENCE, *offers.SENTENCES),
+    wordings=(*WORDINGS, *hold_texts.WORDINGS),
+    sentences=(
+        *SENTENCES,
+        *filing.SENTENCES,
+        *placing.SENTENCES,
+        *hold_texts.SENTENCES,
+        instances.SENTENCE,
+        *offers.SENTENCES,
+    ),
     writes=(*writes.WRITES, filing.WRITE),
     kept=(writes.KEPT,),
-    receipts=(filing.RECEIPT,),
+    receipts=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(
         instances.moved,
         rules.called,
+        calls.called,
+        answers.noticed,
+        placing.placed,
         activity.noticed,
         expiry.checked,
         offers.changed,
         transfer.copied,
     ),
-    needs=(activity.NEEDS, transfer.NEEDS),
-    works=(expiry.ClaimWatcher,),
+    needs=(activity.NEEDS, transfer.NEEDS, calls.NEEDS, answers.NEEDS, placing.NEEDS),
+    works=(expiry.ClaimWatcher, placing.PlacingWatcher),
     last_rules=(writes.due,),
-    events=EVENTS,
+    events=(*EVENTS, hold_events.EVENTS),
 )

@@ -1,4 +1,4 @@
-"""Opens an issue that an agent discovered, exactly once, in the same repository and so for the same readers.
+"""Opens an issue that an agent discovered, exactly once, where the readers may know what it worked on.
 
 https://docs.github.com/rest/issues/issues#create-an-issue
 """
@@ -6,7 +6,8 @@ https://docs.github.com/rest/issues/issues#create-an-issue
 from dataclasses import replace
 from typing import Any
 
-from bot.features.claims.inbounds import WorkCalled
+from bot.features.claims.inbounds import Kinship, Placement, WorkCalled
+from bot.frozen import dataclass
 from bot.github import listing
 from bot.github.objects import Item, actor, parse
 from bot.github.port import Call
@@ -24,14 +25,16 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.claims import FILERS, Holder
 from bot.state.fold.facts import Fold
 from bot.state.fold.receipts import Receipt
 from bot.state.model import Declaration, State
 from bot.state.pending import Pending
 from bot.state.tables import FeatureTable
+from bot.state.views import ref_of
+from bot.state.visibility import may_know
 from bot.text.escape import fenced
-from bot.text.templates import Texts
+from bot.text.templates import Markdown, Texts
 from bot.vocabulary import DAY, Index, Instant, IssueId, Permission, Relation, TextId
 
 BUDGET = 10
@@ -39,6 +42,16 @@ BUDGET = 10
 TEXTS = Texts(__file__)
 FILED = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
 """When each agent last filed issues."""
+
+
+@dataclass(frozen=True, slots=True)
+class Unplaced:
+    links: tuple[Link, ...]
+    provenance: Provenance
+
+
+UNPLACED = FeatureTable("unplaced", IssueId, Unplaced)
+"""The links of new issues that ``placing`` has yet to declare."""
 
 
 @kind("issue-discovered")
@@ -54,6 +67,7 @@ class FileIssue(Action):
     by: Holder
     title: TextId
     body: TextId | None
+    placement: Placement | None = None
 
 
 @kind("issue-filed")
@@ -67,7 +81,7 @@ def left(by: Holder, state: State, now: Instant) -> int:
 
 def action_for(call: WorkCalled) -> FileIssue:
     assert call.title is not None
-    return FileIssue(call.item, call.by, call.title, call.text)
+    return FileIssue(call.item, call.by, call.title, call.text, call.placement)
 
 
 def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> None:
@@ -76,23 +90,52 @@ def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> 
 
 
 def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
-    """Declare the link to the new issue, since texts by ecos state no links."""
+    """Record who filed the new issue, and its links, since texts by ecos state none."""
     action, filed = pending.action, done.details.get(IssueFiled)
-    if isinstance(action, FileIssue) and filed is not None and action.item in branch.items:
-        link = Link(IssueId(action.item.repo, filed.number), Relation.RELATES, action.item)
+    if not isinstance(action, FileIssue) or filed is None:
+        return
+    placement = action.placement
+    new = IssueId(placement.repo if placement else action.item.repo, filed.number)
+    if new.repo not in branch.repositories:
+        return
+    FILERS.put(branch, new, action.by, index)
+    if placement is not None:
+        links = _links(new, action.item, placement)
+        UNPLACED.put(branch, new, Unplaced(links, placement.provenance), index)
+    elif action.item in branch.items:
+        link = Link(new, Relation.RELATES, action.item)
         by = Provenance(action.by.user, action.by.agent, Permission.TRIAGE)
         graph.declare(branch, link, Declaration(by, None, now), index)
 
 
+def _links(new: IssueId, item: IssueId, placement: Placement) -> tuple[Link, ...]:
+    link = {
+        Kinship.PART: Link(new, Relation.PART_OF, item),
+        Kinship.BLOCKER: Link(item, Relation.DEPENDS_ON, new),
+        Kinship.RELATED: Link(new, Relation.RELATES, item),
+    }[placement.kinship]
+    return (link, Link(new, Relation.PART_OF, placement.plan)) if placement.plan else (link,)
+
+
 def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
+    """Without a text if the readers of the other repository may no longer know the item."""
+    state, item, name = audience.state, action.item, f"#{action.item.number}"
+    if action.placement and (repo := action.placement.repo) != item.repo:
+        home = state.repositories.get(repo)
+        if home is None or home.installation is None or not may_know(state, item.repo, repo):
+            return task
+        task = replace(task, repo=home.snapshot.name, installation=home.installation)
+        audience, name = replace(audience, where=home.snapshot), str(ref_of(state, item))
     by, body = action.by, audience.words(action.body) if action.body else None
-    head = TEXTS[audience.language].filed(agent=by.agent, login=by.login, number=action.item.number)
+    head = TEXTS[audience.language].filed(agent=by.agent, login=by.login, name=Markdown(name))
     text = f"{head}\n\n{fenced(body)}" if body else str(head)
     return replace(task, plan=audience.words(action.title), text=text)
 
 
 async def _file(task: Task) -> Result:
-    if task.plan is None or task.text is None:
+    if task.text is None:
+        return GivenUp("its repository is gone, or has other readers now", task.tries.uncertain)
+    if task.plan is None:
         return GivenUp("its title was erased", task.tries.uncertain)
     if task.tries.uncertain:
         found = await _find(task)
@@ -110,6 +153,8 @@ async def _file(task: Task) -> Result:
 
 async def _close_twins(task: Task) -> Settlement:
     """Close the duplicates of a filed issue. An App cannot delete issues."""
+    if task.text is None:
+        return Settled()
     found = await _find(task)
     if not isinstance(found, Success):
         return failure(task, found)

@@ -2,8 +2,10 @@
 
 from enum import StrEnum
 
+from bot.frozen import dataclass
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
+from bot.record.link import Provenance
 from bot.record.policy import Agent
 from bot.state.feature_tables.claims import Holder
 from bot.vocabulary import Duration, Index, Instant, IssueId, RepoId, TextId
@@ -18,11 +20,30 @@ class Verb(StrEnum):
     FILE = "file"
 
 
+class Kinship(StrEnum):
+    """What a new issue is to the one at which it was discovered."""
+
+    PART = "part"
+    BLOCKER = "blocker"
+    RELATED = "related"
+
+
+@dataclass(frozen=True, slots=True)
+class Placement:
+    """A new issue goes into ``repo``, and becomes a part of ``plan``. ``provenance``: of its links."""
+
+    repo: RepoId
+    kinship: Kinship
+    plan: IssueId | None
+    provenance: Provenance
+
+
 @kind("work-called")
 class WorkCalled(FeatureInbound):
     """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``.
 
-    ``pull``: the pull request with which it is done.
+    ``pull``: the pull request with which it is done. ``waits``: it is released because it cannot go on yet.
+    ``posted``: its note may be shown on GitHub.
     """
 
     item: IssueId
@@ -33,6 +54,9 @@ class WorkCalled(FeatureInbound):
     text: TextId | None = None
     title: TextId | None = None
     pull: IssueId | None = None
+    placement: Placement | None = None
+    waits: bool = False
+    posted: bool = False
 
 
 @kind("claim-refused")

@@ -34,6 +34,8 @@ CONTEXT = Tool("work.context", types.Context, JsonObject, lambda bot: _tools(bot
 NOTE = Tool("work.note", types.Note, Outcome, lambda bot: _tools(bot).note)
 DISCOVERED = Tool("work.discovered", types.Discovered, Outcome, lambda bot: _tools(bot).discovered)
 RELEASE = Tool("work.release", types.Release, Outcome, lambda bot: _tools(bot).release)
+BLOCK = Tool("work.block", types.Block, Outcome, lambda bot: _tools(bot).holds.block)
+ASK = Tool("work.ask", types.Ask, Outcome, lambda bot: _tools(bot).holds.ask)
 DONE = Tool("work.done", types.Done, Outcome, lambda bot: _tools(bot).done, Effect.IRREVERSIBLE)
 INBOX = Tool("work.inbox", types.Inbox, types.InboxContents, lambda bot: _tools(bot).inbox)
 

@@ -3,6 +3,8 @@
 A claim lasts until an entry of the log ends it. So a late act is refused only if another one could have taken over.
 """
 
+from collections.abc import Iterator
+
 from bot.features.claims import filing
 from bot.features.claims.facts import (
     NOTES,
@@ -14,7 +16,9 @@ from bot.features.claims.facts import (
     ItemClaimed,
     LapsesCleared,
     NoteAdded,
+    has_lapses,
 )
+from bot.features.claims.holds.facts import QuestionAnswered
 from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.orchestrator.inputs.decision import NOTHING, Decision
@@ -24,13 +28,13 @@ from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Provenance
 from bot.state.feature_tables.claims import (
     CLAIMS,
-    LAPSES,
     TERMINAL,
     Claim,
     Stage,
     deciding_pull,
     taken,
 )
+from bot.state.feature_tables.holds import Answer, excess_releases, open_question
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation
@@ -103,7 +107,7 @@ def _facts(
 ) -> tuple[Fact, ...] | Reason:
     item, claim = call.item, CLAIMS.of(state).get(call.item)
     held, person = holds(call, claim), _is_person(call)
-    cleared = (LapsesCleared(item),) if person and item in LAPSES.of(state) else ()
+    cleared = tuple(_cleared(call, state, now)) if person else ()
     if call.token is not None and not held:
         return Reason.NOT_HOLDER
     match call.verb:
@@ -124,15 +128,22 @@ def _facts(
             by = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)
             return (LinkDeclared(Link(call.pull, Relation.CLOSES, item), None, by, now),)
         case Verb.DONE if held:
-            return (
-                () if claim and claim.pull else (ClaimRenewed(item), ClaimStaged(item, Stage.DONE))
-            )
+            staged = ClaimStaged(item, Stage.DONE, how=call.text if call.posted else None)
+            return () if claim and claim.pull else (ClaimRenewed(item), staged)
         case Verb.RELEASE if held or (claim and maintainer):
-            return (ClaimEnded(item, End.RELEASED if held else End.REMOVED),)
-        case Verb.RELEASE if cleared and claim is None:
+            return (ClaimEnded(item, End.RELEASED if held else End.REMOVED, call.waits),)
+        case Verb.RELEASE if cleared and claim is None and not call.waits:
             return cleared
         case _:
             return Reason.NO_TOKEN if claim and claim.holder.is_same(call.by) else Reason.NOT_HOLDER
+
+
+def _cleared(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
+    """A person's claim or release ends each wait for a person."""
+    if has_lapses(call.item, state):
+        yield LapsesCleared(call.item)
+    if open_question(call.item, state):
+        yield QuestionAnswered(call.item, Answer(call.by.login or str(call.by), now))
 
 
 def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
@@ -141,5 +152,7 @@ def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
         return Reason.NO_WORK
     if not person and call.item in masters(state):
         return Reason.MASTER
+    if not person and (open_question(call.item, state) or excess_releases(call.item, state)):
+        return Reason.NOT_READY
     known = taken(call.item, state)
     return None if known is None or (person and known.stage is Stage.STUCK) else Reason.TAKEN

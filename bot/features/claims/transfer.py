@@ -1,4 +1,4 @@
-"""Keeps the notes of a transferred issue. The fold moves its rows, but the texts at its old place are erased."""
+"""Keeps the notes and questions of a transferred issue. The fold moves its rows, but its old texts are erased."""
 
 from bot.features.claims.facts import NOTES, NotesCopied
 from bot.orchestrator.inputs.decision import NOTHING, Decision
@@ -8,6 +8,7 @@ from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemTransferred
 from bot.record.kind import kind
 from bot.record.text import Place, salted
+from bot.state.feature_tables.holds import QUESTIONS
 from bot.text.relations import grammar
 from bot.vocabulary import TextId
 
@@ -21,7 +22,9 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     moved = asked.inbound
     if not isinstance(moved, ItemTransferred) or moved.to is None:
         return (), ()
-    if not (texts := tuple(one.text for one in NOTES.of(asked.state).get(moved.item, ()))):
+    notes = [note.text for note in NOTES.of(asked.state).get(moved.item, ())]
+    questions = [question.text for question in QUESTIONS.of(asked.state).get(moved.item, ())]
+    if not (texts := (*notes, *questions)):
         return (), ()
     words, to = (await asking.look(TextRequest(texts, (), grammar()))).contents, moved.to.id
     copies = {one: salted(words[one], asked.salt(), Place(to.repo, to.number)) for one in words}

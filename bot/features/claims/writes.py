@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
+from bot.features.claims.holds.facts import FinishPosted
 from bot.github.port import Call
 from bot.github.writes.label import Label, settle_label, stands, write_label
 from bot.github.writes.own_comments import thread_path
@@ -18,16 +19,26 @@ from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
-from bot.record.action import Action, Aspect, Desired, Refresh
+from bot.record.action import Action, Aspect, Desired, Refresh, Reply
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.leaving import ThreadLeft
 from bot.state import table
-from bot.state.feature_tables.claims import CLAIMS, MARKS, Stage, deciding_pull, marked, taken
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    MARKS,
+    Claim,
+    Stage,
+    deciding_pull,
+    marked,
+    taken,
+)
+from bot.state.feature_tables.silence import silent_until
 from bot.state.kept import Kept
+from bot.state.model import State
 from bot.state.pending import is_ahead
 from bot.vocabulary import Instant, IssueId
-from bot.work.status import is_workable
+from bot.work.status import is_done, is_workable
 
 LABEL = "claimed"
 CLAIM_LABEL = Aspect("claim-label")
@@ -64,12 +75,20 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
                 yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
         elif was and now and now.stage is Stage.DONE and now != was:
             yield Close(item, situation.now)
+        if was and not now and _needs_comment(item, was, changes.after, situation.now):
+            yield Reply(item, (FinishPosted(was.holder, was.how),))
     for item in sorted(MARKS.changed(changes.before, changes.after)):
         if before.get(item) == after.get(item):  # an assignment that came after its claim had ended
             late = {*marked(item, changes.after).ours} - {*marked(item, changes.before).ours}
             yield from (Assign(item, login) for login in sorted(late))
     if isinstance(inbound, ThreadLeft):  # also one whose removal waits in a muted thread
         yield from (Assign(inbound.item, one) for one in marked(inbound.item, changes.after).ours)
+
+
+def _needs_comment(item: IssueId, ended: Claim, state: State, now: Instant) -> bool:
+    """Whether `done` closed ``item``, and neither a pull request nor a person's command shows who did."""
+    finished = ended.stage is Stage.DONE and bool(ended.holder.agent) and is_done(item, state)
+    return finished and deciding_pull(item, state) is None and silent_until(item, state) <= now
 
 
 def _label(task: Task, action: Refresh, audience: Audience) -> Task:

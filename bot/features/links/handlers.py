@@ -31,7 +31,7 @@ from bot.state.keys import item_key
 from bot.state.model import Proof, State
 from bot.state.visibility import may_link
 from bot.text.mentions import Mention
-from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoId, TextId
+from bot.vocabulary import IssueId, Relation, RepoId, TextId
 
 
 @kind("link-called")
@@ -51,12 +51,6 @@ def called(inbound: Inbound, situation: Situation) -> Decision:
     origin = Origin(inbound.item)  # without a thread, `closes` would count as the holder's `done`
     declared = LinkDeclared(inbound.link, origin, inbound.provenance, situation.now)
     return Decision((*_declare(declared, situation.known).facts, OperatorAnswered(())))
-
-
-def declared_today(by: Provenance, state: State, now: Instant) -> int:
-    """How many of the links that stand were declared under this name within a day."""
-    declarations = filter(None, (record.declaration for record in state.links.values()))
-    return sum(made.provenance.login == by.login and now - made.at < DAY for made in declarations)
 
 
 def thread_for(link: Link, repos: Container[RepoId], state: State) -> IssueId | None:

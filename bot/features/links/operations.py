@@ -10,8 +10,6 @@ from bot.vocabulary import Relation
 if TYPE_CHECKING:
     from bot.api.caller import Caller
 
-BUDGET = 50
-
 
 class Link(Arguments, frozen=True):
     """Link two items: source depends-on target, and so on."""
@@ -23,7 +21,8 @@ class Link(Arguments, frozen=True):
 
 def _handler(parts: Parts) -> Handler[Link, Outcome]:
     from bot.api.calls import Calls
-    from bot.features.links.handlers import LinkCalled, declared_today, thread_for
+    from bot.api.linking import check_statement
+    from bot.features.links.handlers import LinkCalled, thread_for
     from bot.features.links.texts import cycle_notice
     from bot.record import link as record
 
@@ -43,11 +42,7 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
         stated = caller.state.links.get(wanted)
         if stated and stated.declaration and not stated.taken_back:
             return success(f"Nothing to do: {words} already.", caller.status(source))
-        if caller.grant.agent:
-            if stated and (stated.taken_back or stated.declined):
-                raise UserMistake(f"a person removed the link {words}: ask them to link it again")
-            if declared_today(call.provenance, caller.state, caller.ports.now()) >= BUDGET:
-                raise UserMistake(f"an agent may make {BUDGET} links a day: ask a person, or wait")
+        check_statement(caller, wanted, call.provenance)
         if any(message.failed for message in (await parts[Calls].decide(call))[1]):
             raise refusal
         cycle = cycle_notice(

@@ -19,6 +19,7 @@ from bot.record.inbound import (
 from bot.record.link import Link
 from bot.state import repo_settings
 from bot.state.feature_tables.claims import HOLDING, closed_by, taken
+from bot.state.feature_tables.holds import HOLDS
 from bot.state.feature_tables.plans import TRACKED
 from bot.state.model import State
 from bot.state.visibility import may_know
@@ -67,7 +68,7 @@ def _taken(changed: Changes) -> Iterator[IssueId]:
     """The issues whose holder or stage changed."""
     before, after = changed.before, changed.after
     items = {one for pull in changed.faces for one in closed_by(pull, after)}
-    for table in HOLDING:
+    for table in (*HOLDING, *HOLDS):
         items.update(table.changed(before, after))
     return (one for one in items if taken(one, before) != taken(one, after))
 

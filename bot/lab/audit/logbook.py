@@ -96,12 +96,16 @@ class Logbook:
         """The receipt of a discovered issue links it to the one where it was found."""
         deed = self.deeds.get(done["action"])
         for detail in done.get("details", ()):
-            if deed is not None and detail["kind"] == "issue-filed":
+            if deed is not None and detail["kind"] == "issue-filed" and not self._placed(deed):
                 found_at = {"repo": deed.place[0], "number": deed.place[1]}
                 new = found_at | {"number": detail["data"]["number"]}
                 link = {"source": new, "relation": "relates", "target": found_at}
                 declaration = {"link": link, "provenance": _AN_AGENT}
                 self.facts[deed.cause] += ({"kind": "link-declared", "data": declaration},)
+
+    def _placed(self, deed: LoggedAction) -> bool:
+        """With a relation or a repository, a later decision declares the links."""
+        return bool(self.received[deed.cause]["data"].get("placement"))
 
     def facts_in_effect(self) -> Iterator[Json]:
         """Every fact of every valid decision, in log order."""

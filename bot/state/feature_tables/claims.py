@@ -19,6 +19,7 @@ from bot.vocabulary import (
     ItemState,
     Permission,
     Relation,
+    TextId,
     UserId,
 )
 
@@ -91,6 +92,8 @@ class Claim:
     pull: IssueId | None = None
     extra: Duration = Duration(0)
     extended_at: Instant = Instant(0)
+    how: TextId | None = None
+    """The note of `done`, for the comment that follows the closing."""
 
     @property
     def until(self) -> Instant | None:
@@ -128,6 +131,8 @@ UNMARKED = Marked()
 CLAIMS = FeatureTable("claims", IssueId, Claim, carried=unless_newer)
 MARKS = FeatureTable("marks", IssueId, Marked, carried=_carried)
 LAPSES = FeatureTable("lapses", IssueId, int, carried=unless_newer)
+FILERS = FeatureTable("filers", IssueId, Holder, carried=unless_newer)
+"""Who filed an issue with `discovered`."""
 HOLDING: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, LAPSES)
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from bot.api import linking
 from bot.api.arguments import Status
 from bot.errors import UserMistake
-from bot.features.links import operations
 from bot.features.links.operations import Link
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import link as record
@@ -71,7 +71,7 @@ def test_an_agent_does_not_restore_what_a_person_overruled(harness: AgentHarness
 def test_each_agent_has_a_daily_budget(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(operations, "BUDGET", 1)
+    monkeypatch.setattr(linking, "BUDGET", 1)
     harness.call("ada", Link(CHORE, Relation.USES, OTHER))
 
     with pytest.raises(UserMistake, match="1 links a day"):

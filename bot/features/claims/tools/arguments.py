@@ -1,6 +1,6 @@
 """The arguments and results of the tools for claims, and of ``ecos agent``."""
 
-from typing import Annotated, TypedDict
+from typing import Annotated, Literal, TypedDict
 
 from msgspec import Meta, Struct
 
@@ -103,6 +103,32 @@ class Discovered(Arguments, frozen=True):
         None
     )
     token: Token | None = None
+    relation: Annotated[
+        Literal["part", "blocker", "related"] | None,
+        Option(
+            "What it is to that issue. It joins its plan.", choices=("part", "blocker", "related")
+        ),
+    ] = None
+    repository: Annotated[
+        Annotated[str, Meta(max_length=200)] | None, Option("File it in this one.", "REPO")
+    ] = None
+
+
+class Block(Arguments, frozen=True):
+    """Give your issue back until the blocker is done."""
+
+    item: Item
+    blocker: Item
+    token: Token | None = None
+    note: NoteText = ""
+
+
+class Ask(Arguments, frozen=True):
+    """Post a question on your issue, and give it back until a person answers."""
+
+    item: Item
+    question: Annotated[str, Option(stdin=True)]
+    token: Token | None = None
 
 
 class Release(Arguments, frozen=True):
@@ -114,12 +140,13 @@ class Release(Arguments, frozen=True):
 
 
 class Done(Arguments, frozen=True):
-    """Close the issue that you hold. Name your pull request, if you have one: then it waits for the merge."""
+    """Close the issue that you hold. Name your pull request, to wait for its merge; else the note is posted."""
 
     item: Item
     token: Token | None = None
     note: NoteText = ""
     pull_request: Annotated[Item | None, Option("The one that does the work.", "ITEM")] = None
+    not_planned: Annotated[bool, Option("Propose to drop it; the note says why.")] = False
 
 
 class Inbox(Arguments, frozen=True):

@@ -9,13 +9,14 @@ from operator import itemgetter
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
-from bot.features.claims.facts import ClaimEnded, End
+from bot.features.claims.facts import ClaimEnded
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
+from bot.state.feature_tables.holds import answered_for
 from bot.state.model import State
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
@@ -59,8 +60,15 @@ class Backlog:
         skipped, offers = {*self.released(caller.holder.agent), *tried}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
-        for one in self._board(caller).sorted(plan).ready:
+        answered, others = answered_for(caller.holder, state, caller.ports.now())
+        ready = self._board(caller).sorted(plan).ready
+        for one in (*(one for one in ready if one.item in answered), *ready) if answered else ready:
             if one.item in self._asked or one.item in skipped or not wanted.has(one.item, state):
+                continue
+            if one.item in answered:
+                return one
+            if one.item in others:
+                best = min(best, (1, one), key=itemgetter(0))
                 continue
             offer = offers.get(one.item)
             if (offer is None and not own) or (offer is not None and offer.worker == name):
@@ -88,7 +96,7 @@ class Backlog:
                 if len(board.touched) > BEHIND:
                     del self._boards[sees]
         for fact in payload.facts if isinstance(payload, Decided) else ():
-            if isinstance(fact, ClaimEnded) and fact.end is End.RELEASED:
+            if isinstance(fact, ClaimEnded) and fact.given_back:
                 claim, ended = CLAIMS.of(before).get(fact.item), fact.item not in CLAIMS.of(after)
                 if claim and ended and claim.holder.agent and claim.holder != TERMINAL:
                     items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))

@@ -4,9 +4,10 @@ import asyncio
 from contextlib import suppress
 from hashlib import sha256
 
+from bot.api.caller import Caller
 from bot.api.calls import POLL, Calls
 from bot.errors import Outage
-from bot.features.claims.filing import IssueFiled
+from bot.features.claims.filing import UNPLACED, IssueFiled
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.messaging.group import BRIEFLY
@@ -15,9 +16,11 @@ from bot.record import codec
 from bot.record.fact import OperatorAnswered
 from bot.record.payload import Decided, Done, Failed, ParkedChoice, Unparked
 from bot.record.text import Text
-from bot.state.feature_tables.claims import CLAIMS, Holder
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder
 from bot.system.tasks import wait_for
 from bot.vocabulary import Index, IssueId
+
+LINKING_LOOKS = 100
 
 
 class ClaimCalls:
@@ -70,7 +73,7 @@ class ClaimCalls:
             first = received(history, cause)
             assert isinstance(first, WorkCalled)
             words = [history.text(one) for one in (first.text, first.title) if one]
-            if words != [one.content for one in texts]:
+            if words != [one.content for one in texts] or _place(first) != _place(call):
                 continue
             refusal = await self._refusal(cause)
             if new or not (refusal or isinstance(self.filed(cause), str)):
@@ -90,6 +93,13 @@ class ClaimCalls:
             case _:
                 return None
 
+    async def linked(self, new: IssueId) -> None:
+        """Waits briefly until the links of a new issue count, so that the caller's next call sees them."""
+        for _ in range(LINKING_LOOKS):
+            if new not in UNPLACED.of(self.replica.state):
+                return
+            await asyncio.sleep(POLL)
+
     def filed(self, cause: str) -> int | str | None:
         """The number of the issue that it filed, why that was given up, or ``None`` while it is under way."""
         for one in self.ports.history.by_key(cause):
@@ -103,3 +113,13 @@ class ClaimCalls:
                 case _:
                     pass
         return None
+
+
+def _place(call: WorkCalled) -> object:
+    return call.placement and (call.placement.repo, call.placement.kinship)
+
+
+def token_of(caller: Caller, item: IssueId, token: int | None) -> Index | None:
+    """The person at the terminal need not type the token."""
+    own = caller.claims().get(item) if token is None and caller.holder == TERMINAL else None
+    return own.token if own else Index(token) if token else None

@@ -11,6 +11,7 @@ from bot.api.fitting import fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.holds import questions
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
 from bot.github.port import Call
@@ -25,6 +26,7 @@ PLANS = 3
 PAGES = 5
 """Of 100 comments each."""
 LISTS = (
+    "questions",
     "plan",
     "blockers",
     "pull_requests",
@@ -116,6 +118,7 @@ async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) 
     plans, parents = [*filter(work.masters.__contains__, above)], sorted(work.parents(item))
     result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
     result |= {
+        "questions": await questions(caller, item),
         "plan": [
             await collect.item(one, text=True) for one in [*dict.fromkeys(parents + plans)][:PLANS]
         ],

@@ -15,14 +15,17 @@ from bot.features.claims.rules import act, forbidden, hindrances
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, ready
-from bot.features.claims.tools.calls import ClaimCalls
+from bot.features.claims.tools.calls import ClaimCalls, token_of
 from bot.features.claims.tools.context import SessionsNear, context
+from bot.features.claims.tools.disclosure import hidden_name
+from bot.features.claims.tools.discovery import outlook, placement_of
 from bot.features.claims.tools.durations import MINUTE, duration_of
+from bot.features.claims.tools.holds import HoldTools
 from bot.features.claims.tools.inbox import inbox
 from bot.features.claims.tools.next_issue import NextIssue
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
-from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
+from bot.state.feature_tables.claims import TERMINAL, Claim, closed_by, deciding_pull
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
@@ -40,6 +43,7 @@ SAME_NAME = (
 class ClaimTools:
     def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear) -> None:
         self._calls = ClaimCalls(calls)
+        self.holds = HoldTools(calls, self._refused)
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
         self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
@@ -91,14 +95,23 @@ class ClaimTools:
 
     async def release(self, caller: Caller, asked: tools.Release) -> Outcome:
         call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
+        held = call.item in caller.claims()
+        call = replace(call, waits=held and bool(caller.work().obstacles(call.item)))
         return await self._answer(
             caller, call, "{} is released.", asked.note and checked("note", asked.note)
         )
 
     async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
+        if asked.not_planned:
+            if asked.pull_request or not note:
+                raise UserMistake(
+                    "with not_planned, give a note that says why, and no pull request"
+                )
+            return await self.holds.post(caller, item, asked.token, note, not_planned=True)
         pull = pull_for(caller, item, asked.pull_request)
-        call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull)
+        posted = bool(note) and hidden_name(caller, note, item.repo) is None
+        call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull, posted=posted)
         waits = pull or deciding_pull(item, caller.state)
         message = "{} is left to its pull request." if waits else "{} is closed in a moment."
         return await self._answer(caller, call, message, note)
@@ -109,7 +122,8 @@ class ClaimTools:
             raise UserMistake("name the item at which you found it: you hold none, or several")
         item = held[0] if asked.item is None else caller.workable(asked.item)
         title = checked("title", " ".join(asked.title.split()))
-        call, body = _call(caller, Verb.FILE, item, asked.token), asked.body.strip()
+        placement, body = await placement_of(caller, item, asked), asked.body.strip()
+        call = replace(_call(caller, Verb.FILE, item, asked.token), placement=placement)
         cause = await self._decide(caller, call, body and checked("body", body), title)
         if isinstance(cause, WorkRefused):
             return await self._refused(caller, cause)
@@ -123,8 +137,10 @@ class ClaimTools:
                     "message": f"Nothing was filed: {filed}",
                 }
             if filed is not None:
-                name = str(caller.name(IssueId(item.repo, filed)))
-                return {"ok": True, "message": f"Filed as {name}.", "item": name}
+                new = IssueId(placement.repo if placement else item.repo, filed)
+                await self._calls.linked(new)
+                message = f"Filed as {caller.name(new)}.{outlook(caller, item, placement)}"
+                return {"ok": True, "message": message, "item": str(caller.name(new))}
         later = "It is filed as soon as GitHub allows; do not send it again."
         return {"ok": True, "message": later, "item": None}
 
@@ -168,11 +184,7 @@ class ClaimTools:
 
 
 def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkCalled:
-    """The person at the terminal need not type the token."""
-    own = caller.claims().get(item) if token is None and caller.holder == TERMINAL else None
-    return WorkCalled(
-        item, verb, caller.holder, own.token if own else Index(token) if token else None
-    )
+    return WorkCalled(item, verb, caller.holder, token_of(caller, item, token))
 
 
 def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
@@ -180,6 +192,13 @@ def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None
     state, named = caller.state, caller.workable(words) if words else None
     if named is not None and not state.items[named].is_open_pull:
         raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
+    if named is not None and state.policy.agent_rules.check_pull_request:
+        closed = [issue for issue in closed_by(named, state) if issue.repo in caller.sees]
+        if closed and item not in closed:
+            raise UserMistake(
+                f"{caller.name(named)} closes {caller.name(closed[0])}, not {caller.name(item)}: "
+                f"check the number, or add `Closes {caller.name(item)}` to its description"
+            )
     links = (one for one in state.links_at(item) if one.relation is Relation.CLOSES)
     for pull in (named,) if named else (one.source for one in links):
         is_open = (

@@ -1,0 +1,120 @@
+"""What webhooks mean for a question: a comment answers it, a deletion or the issue's closing ends it."""
+
+from collections.abc import Iterator
+
+from bot.features.claims.facts import LapsesCleared
+from bot.features.claims.holds.facts import LinesCounted, QuestionAnswered, QuestionSettled
+from bot.frozen import replace
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.situation import Situation, TextRequest
+from bot.record.fact import GONE, Fact
+from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
+from bot.record.link import Origin
+from bot.record.snapshots import Actor, CommentSnapshot
+from bot.state.events import state_of
+from bot.state.feature_tables.agents import agent_of_bot
+from bot.state.feature_tables.holds import QUESTIONS, Answer, Question, last_question
+from bot.state.model import State
+from bot.text.relations import grammar
+from bot.vocabulary import ItemState, Permission
+
+
+def noticed(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, (CommentWritten, CommentDeleted, ItemWritten)):
+        return NOTHING
+    item, state = inbound.item.id, situation.known
+    if not (questions := QUESTIONS.of(state).get(item)):
+        return NOTHING
+    facts: list[Fact] = []
+    if isinstance(inbound, CommentWritten) and _may_answer(inbound, state):
+        facts += _commented(inbound, questions[-1], situation)
+    elif isinstance(inbound, CommentDeleted):
+        facts += _deleted(inbound, questions[-1], situation)
+    if last_question(item, state) and state_of(state, item) is not ItemState.OPEN:
+        facts.append(QuestionSettled(item))
+    return Decision(tuple(facts))
+
+
+def _may_answer(written: CommentWritten, state: State) -> bool:
+    """Whether it is the answer, or follows an open question. Only closing or a release decides on "not planned"."""
+    questions = QUESTIONS.of(state).get(written.item.id)
+    if not questions:
+        return False
+    question = questions[-1]
+    if question.answer is not None:
+        return question.answer.comment == written.comment.id
+    return not (question.settled or question.not_planned) and _follows(written.comment, question)
+
+
+def _follows(comment: CommentSnapshot, question: Question) -> bool:
+    """GitHub's ids grow. Its clock may differ from ours, and has whole seconds."""
+    if question.comment is not None:
+        return comment.id > question.comment
+    return comment.created_at // 1_000 >= question.at // 1_000
+
+
+def _writers(written: CommentWritten) -> tuple[Actor, ...]:
+    author = written.comment.author
+    return (author,) if written.imported else (*dict.fromkeys((author, written.source.sender)),)
+
+
+def _commented(written: CommentWritten, question: Question, situation: Situation) -> Iterator[Fact]:
+    item, comment, state = written.item.id, written.comment, situation.known
+    origin, counted = Origin(item, comment.id), situation.observed.details.get(LinesCounted)
+    statement = state.statements.get(origin)
+    if statement is not None and (statement.at == GONE or statement.at > comment.updated_at):
+        return
+    heard = (text for text in situation.heard if text.incoming.origin == origin)
+    commands = sum(max(len(text.reading.placed), len(text.keys)) for text in heard)
+    with_rights = all(
+        _is_person(writer, state)
+        and situation.right(writer.id, item.repo).covers(Permission.TRIAGE)
+        for writer in _writers(written)
+    )
+    answer = Answer(comment.author.login, comment.updated_at, comment.id, comment.body)
+    if not (with_rights and counted and counted.lines > commands):
+        yield from _withdrawn(written, question)
+    elif question.answer is None:
+        yield from (QuestionAnswered(item, answer), LapsesCleared(item))
+    elif question.answer.at < answer.at or (written.edited and question.answer.at == answer.at):
+        yield QuestionAnswered(item, answer)
+
+
+def _is_person(writer: Actor, state: State) -> bool:
+    """With a user's token, too, ecos's own comments arrive as a bot's."""
+    return bool(writer.login) and not writer.bot and agent_of_bot(writer.login, state) is None
+
+
+def _deleted(deleted: CommentDeleted, question: Question, situation: Situation) -> Iterator[Fact]:
+    sender = deleted.source.sender
+    if question.answer is not None:
+        if question.answer.comment == deleted.comment:
+            yield from _withdrawn(deleted, question)
+    elif question.comment == deleted.comment and sender.id != situation.me and not question.settled:
+        yield QuestionAnswered(deleted.item.id, Answer(sender.login, situation.now))
+
+
+def _withdrawn(inbound: CommentWritten | CommentDeleted, question: Question) -> Iterator[Fact]:
+    """The question is open again, unless work went on meanwhile."""
+    if question.answer is not None:
+        emptied = replace(question.answer, comment=None, text=None)
+        yield QuestionAnswered(inbound.item.id, emptied if question.settled else None)
+
+
+def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
+    if isinstance(inbound, CommentWritten) and _may_answer(inbound, state):
+        yield from (writer for writer in _writers(inbound) if _is_person(writer, state))
+
+
+async def _count_lines(asked: Asked, asking: Asking) -> Answers:
+    written = asked.inbound
+    if not isinstance(written, CommentWritten) or not _may_answer(written, asked.state):
+        return (), ()
+    if (body := written.comment.body) is None:
+        return (), ()
+    words = (await asking.look(TextRequest((body,), (), grammar()))).contents.get(body, "")
+    return (LinesCounted(sum(bool(line.strip()) for line in words.splitlines())),), ()
+
+
+NEEDS = Needs(lambda *_: (), _people, _count_lines)

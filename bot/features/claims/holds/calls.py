@@ -1,0 +1,87 @@
+"""Decides ``block`` and ``ask``. Each ends the claim and says what the issue waits for, in one decision."""
+
+from collections.abc import Iterator
+from itertools import islice
+
+from bot.features.claims.holds.facts import (
+    AskCalled,
+    BlockCalled,
+    CycleRefused,
+    QuestionAsked,
+    QuestionPosted,
+)
+from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.messages import WorkRefused
+from bot.features.claims.rules import act
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Reply
+from bot.record.fact import Fact, OperatorAnswered
+from bot.record.inbound import Inbound
+from bot.record.link import Link, LinkDeclared, Origin
+from bot.record.message import MistakeKind, MistakeNoted
+from bot.state.feature_tables.claims import closers
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.state.visibility import may_link
+from bot.vocabulary import Instant, IssueId, Relation
+from bot.work.graph import reached
+from bot.work.status import Work, grounds
+
+MOST_READ = 500
+"""The most items that a decision reads to find a cycle. The tool has looked at all of them just before."""
+
+
+def called(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, (BlockCalled, AskCalled)):
+        return NOTHING
+    item, state = inbound.item, situation.known
+    released = release(inbound, state, situation.now)
+    if isinstance(released, WorkRefused):
+        return Decision((OperatorAnswered((released,)),))
+    if isinstance(inbound, AskCalled):
+        asked = QuestionAsked(item, inbound.by, inbound.text, inbound.not_planned)
+        post = QuestionPosted(inbound.by, inbound.text, inbound.notified, inbound.not_planned)
+        return Decision((*released, asked, OperatorAnswered(())), (Reply(item, (post,)),))
+    if not may_link(state, item, inbound.blocker):
+        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+    if makes_cycle(item, inbound.blocker, _work(inbound, state)):
+        return Decision((OperatorAnswered((CycleRefused(item, inbound.blocker),)),))
+    link = Link(item, Relation.DEPENDS_ON, inbound.blocker)
+    declared = LinkDeclared(link, Origin(item), inbound.provenance, situation.now)
+    return Decision((*released, declared, OperatorAnswered(())))
+
+
+def release(
+    call: BlockCalled | AskCalled, state: State, now: Instant
+) -> tuple[Fact, ...] | WorkRefused:
+    note = call.text if isinstance(call, BlockCalled) else None
+    releasing = WorkCalled(call.item, Verb.RELEASE, call.by, call.token, text=note, waits=True)
+    return act(releasing, state, now)
+
+
+def makes_cycle(item: IssueId, blocker: IssueId, work: Work) -> bool:
+    """Whether ``blocker`` waits for ``item``, or for a part that would inherit the dependency."""
+    inherited = item not in work.ancestors(blocker)
+    return any(
+        awaited == item or (inherited and item in work.ancestors(awaited))
+        for awaited in (blocker, *reached(blocker, work.awaited))
+    )
+
+
+def _work(call: BlockCalled, state: State) -> Work:
+    return Work(state, frozenset(call.sees).__contains__)
+
+
+def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, (BlockCalled, AskCalled)):
+        yield from map(item_key, closers(inbound.item, state))
+    if isinstance(inbound, BlockCalled):
+        awaited = reached(inbound.blocker, _work(inbound, state).awaited)
+        items = (inbound.blocker, *islice(awaited, MOST_READ))
+        read = dict.fromkeys(ground for item in items for ground in grounds(item, state))
+        yield from map(item_key, islice(read, MOST_READ))
+
+
+NEEDS = Needs(_keys)

@@ -1,0 +1,24 @@
+"""Tells the agent that asked when a person has ended the hold."""
+
+from collections.abc import Iterator
+
+from bot.features.claims.holds.facts import QuestionAnswered
+from bot.record.comment import anchor
+from bot.record.payload import Decided
+from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.feature_tables.holds import open_question
+
+ANSWERED = "claim.answered"
+
+
+def _changes(step: Transition) -> Iterator[Change]:
+    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
+        if not isinstance(fact, QuestionAnswered) or (answer := fact.answer) is None:
+            continue
+        if question := open_question(fact.item, step.before):
+            asker, comment = question.by, anchor(answer.comment) if answer.comment else None
+            data: dict[str, Scalar] = {"holder": str(asker), "by": answer.login, "comment": comment}
+            yield Change(ANSWERED, fact.item, data=data, inbox=asker.inbox)
+
+
+EVENTS = EventSource((ANSWERED,), _changes)

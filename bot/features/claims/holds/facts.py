@@ -1,0 +1,141 @@
+"""The calls, facts and messages about blockers and questions, and how they change the state."""
+
+from typing import ClassVar
+
+from bot.frozen import replace
+from bot.record.action import Reply
+from bot.record.detail import Detail
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import Fact, kind
+from bot.record.link import Provenance
+from bot.record.message import Message
+from bot.record.payload import Done
+from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.holds import QUESTIONS, Answer, Question, last_question
+from bot.state.fold.facts import Fold
+from bot.state.fold.receipts import Receipt
+from bot.state.model import State
+from bot.state.pending import Pending
+from bot.vocabulary import Index, Instant, IssueId, RepoId, TextId
+
+KEPT_QUESTIONS = 20
+"""Of one issue."""
+
+
+@kind("block-called")
+class BlockCalled(FeatureInbound):
+    """``text``: a note. ``sees``: the caller's repositories, since a hidden cycle must not refuse the call."""
+
+    item: IssueId
+    by: Holder
+    token: Index | None
+    blocker: IssueId
+    provenance: Provenance
+    sees: tuple[RepoId, ...]
+    text: TextId | None = None
+
+
+@kind("ask-called")
+class AskCalled(FeatureInbound):
+    """``notified``: the logins in ``text`` that have triage rights there."""
+
+    item: IssueId
+    by: Holder
+    token: Index | None
+    text: TextId
+    notified: tuple[str, ...] = ()
+    not_planned: bool = False
+
+
+@kind("question-asked")
+class QuestionAsked(Fact):
+    item: IssueId
+    by: Holder
+    text: TextId
+    not_planned: bool = False
+
+
+@kind("question-answered")
+class QuestionAnswered(Fact):
+    """The last question has this ``answer``, which may replace an edited one. ``None``: it is open again."""
+
+    item: IssueId
+    answer: Answer | None
+
+
+@kind("question-settled")
+class QuestionSettled(Fact):
+    """``item`` was closed, so its question is no longer open."""
+
+    item: IssueId
+
+
+@kind("lines-counted")
+class LinesCounted(Detail):
+    """The lines of a comment that are not blank. With no more lines than commands, it answers no question."""
+
+    lines: int
+
+
+@kind("question-posted")
+class QuestionPosted(Message):
+    waits: ClassVar[bool] = True
+
+    by: Holder
+    text: TextId
+    notified: tuple[str, ...] = ()
+    not_planned: bool = False
+
+
+@kind("finish-posted")
+class FinishPosted(Message):
+    """``by`` finished the thread's issue without a pull request. ``how``: its note."""
+
+    waits: ClassVar[bool] = True
+
+    by: Holder
+    how: TextId | None
+
+
+@kind("cycle-refused")
+class CycleRefused(Message):
+    failed: ClassVar[bool] = True
+
+    item: IssueId
+    blocker: IssueId
+
+
+def _ask(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
+    asked = Question(fact.by, now, fact.text, fact.not_planned)
+    questions = (*QUESTIONS.of(branch).get(fact.item, ()), asked)
+    QUESTIONS.put(branch, fact.item, questions[-KEPT_QUESTIONS:], index)
+
+
+def _replace_last(branch: State, item: IssueId, question: Question, index: Index) -> None:
+    QUESTIONS.put(branch, item, (*QUESTIONS.of(branch)[item][:-1], question), index)
+
+
+def _answer(branch: State, fact: QuestionAnswered, index: Index, now: Instant) -> None:
+    if questions := QUESTIONS.of(branch).get(fact.item):
+        _replace_last(branch, fact.item, replace(questions[-1], answer=fact.answer), index)
+
+
+def settle(branch: State, item: IssueId, index: Index) -> None:
+    if question := last_question(item, branch):
+        _replace_last(branch, item, replace(question, settled=True), index)
+
+
+def _posted(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+    reply = pending.action
+    if isinstance(reply, Reply) and (question := last_question(reply.item, branch)):
+        posts = (message for message in reply.messages if isinstance(message, QuestionPosted))
+        if any(post.text == question.text for post in posts):
+            _replace_last(branch, reply.item, replace(question, comment=done.comment), index)
+
+
+FOLDS = (
+    Fold(QuestionAsked, _ask),
+    Fold(QuestionAnswered, _answer),
+    Fold(QuestionSettled, lambda branch, fact, index, now: settle(branch, fact.item, index)),
+)
+RECEIPT = Receipt(Reply, _posted)

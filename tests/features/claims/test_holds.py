@@ -1,0 +1,258 @@
+"""Agents block, split and ask, and say how they finished."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.features.awareness import ranking
+from bot.features.claims.tools.arguments import (
+    Ask,
+    Block,
+    Claim,
+    Context,
+    Discovered,
+    Done,
+    Inbox,
+    Next,
+    Release,
+)
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from bot.record.policy import Agent, AgentRules
+from bot.state.feature_tables.claims import FILERS
+from tests.features.claims.harness import AGENTS, OPEN, AgentHarness
+from tests.features.polling.test_own_writes import WithAgents
+from tests.replica.harness import place, policy
+
+CHORE, OTHER, SECRET = "WAZAA#31", "FLUENCE#20", "Vault#7"
+INSIDER = Agent("eve", (*OPEN, place(SECRET).repo))
+
+
+def strict() -> AgentHarness:
+    rules = AgentRules(max_releases=3, check_pull_request=True)
+    return AgentHarness(replace(policy(), agents=(*AGENTS, INSIDER), agent_rules=rules))
+
+
+def claim(harness: AgentHarness, item: str = CHORE, who: str = "ada") -> int:
+    token: int = harness.call(who, Claim(item))["token"]
+    return token
+
+
+def asked(question: str = "UUID or token?") -> AgentHarness:
+    harness = strict()
+    assert harness.call("ada", Ask(CHORE, question, claim(harness)))["work_status"] == "on hold"
+    harness.settle()
+    return harness
+
+
+def brief(harness: AgentHarness) -> list[str]:
+    audience = Audience(harness.state, harness.history.text, "https://github.com")
+    return [
+        ranking.sentence(line.signal, audience) for line in ranking.brief(ranking.signals(audience))
+    ]
+
+
+def thread(harness: AgentHarness, item: str = CHORE) -> list[tuple[str, str, str | None]]:
+    rows = harness.call("bob", Context(item))["questions"]
+    return [(row["kind"], row["origin"], row["text"]) for row in rows]
+
+
+def mirrored(harness: AgentHarness) -> set[tuple[str, str, str]]:
+    links = (link for link, record in harness.state.links.items() if record.native.ours)
+    return {
+        (harness.written(link.source), link.relation, harness.written(link.target))
+        for link in links
+    }
+
+
+def test_a_blocked_issue_shows_on_github_and_comes_back() -> None:
+    harness = strict()
+    assert harness.call("ada", Block(CHORE, OTHER))["reason"] == "not-holder"
+    answer = harness.call("ada", Block(CHORE, OTHER, claim(harness), "Needs the schema"))
+    harness.settle()
+
+    assert (answer["work_status"], answer["holder"]) == ("blocked", None)
+    assert mirrored(harness) == {(CHORE, "depends-on", OTHER)}
+    harness.does(acts.CloseIssue, "anna", OTHER)
+    assert harness.call("ada", Next(repository="WAZAA"))["item"] == f"gerivdb/{CHORE}"
+
+
+def test_of_two_blocks_that_make_a_cycle_one_is_refused() -> None:
+    harness = strict()
+    first, second = claim(harness), claim(harness, OTHER, "bob")
+    calls = (
+        harness.begin("ada", Block(CHORE, OTHER, first)),
+        harness.begin("bob", Block(OTHER, CHORE, second)),
+    )
+
+    assert {harness.result(call).get("reason") for call in calls} == {None, "cycle"}
+    assert len(harness.links()) == 1
+    assert [harness.status(CHORE), harness.status(OTHER)].count("free") == 1
+
+
+def test_nothing_private_reaches_a_public_repository() -> None:
+    harness = strict()
+    token = claim(harness, who="eve")
+    for call in (
+        Block(CHORE, SECRET, token),
+        Ask(CHORE, "As in vault#7?", token),
+        Discovered("Keys", item=SECRET, repository="WAZAA"),
+        Discovered("Keys", item=CHORE, relation="blocker", repository="Vault"),
+        Discovered("As in gerivdb/Vault", item=CHORE, relation="part"),
+    ):
+        with pytest.raises(UserMistake, match=r"readers of .* may not"):
+            harness.call("eve", call)
+    with pytest.raises(UserMistake, match="may not work in"):
+        harness.call("reno", Discovered("Keys", item=CHORE, repository="FLUENCE"))
+    harness.call("eve", Done(CHORE, token, "By Vault#7"))
+    harness.wait(120_000)
+
+    assert "no note that can be shown" in harness.said(CHORE)[0]
+
+
+def test_an_issue_is_split_into_another_repository_and_joins_the_plan() -> None:
+    harness = strict()
+    harness.says("anna", CHORE, "Part of #29")
+    token = claim(harness)
+    part, blocker = (
+        harness.call("ada", call)["item"].removeprefix("gerivdb/")
+        for call in (
+            Discovered("Half", relation="part", repository="FLUENCE"),
+            Discovered("First", relation="blocker"),
+        )
+    )
+    assert harness.call("ada", Release(CHORE, token))["work_status"] == "blocked"
+    harness.settle()
+
+    assert harness.text(part).startswith(
+        f"Filed by the agent `ada`. Found while working on gerivdb/{CHORE}."
+    )
+    assert mirrored(harness) >= {
+        (part, "part-of", CHORE),
+        (CHORE, "depends-on", blocker),
+        (blocker, "part-of", "WAZAA#29"),
+    }
+    assert FILERS.of(harness.state)[harness.id(part)].agent == "ada"
+    assert harness.ready(plan="WAZAA#29") == [blocker]
+
+
+def test_a_question_waits_for_a_person_with_rights() -> None:
+    harness = asked("@anna @stranger @nobody-at-all: UUID or token?\n/ecos release")
+    (posted,) = harness.said(CHORE)
+    assert (posted.count("@anna"), posted.count("@stranger")) == (1, 0)
+    assert brief(harness)[0].endswith(
+        "UUID or token? /ecos release`. Answer it in a comment there."
+    )
+    for by, words in (("stranger", "Token"), ("rita", "Token"), ("anna", "/ecos status")):
+        harness.says(by, CHORE, words)
+    assert harness.call("bob", Claim(CHORE))["reason"] == "not-ready"
+    harness.does(acts.AddLabel, "anna", OTHER, "P0")
+    harness.says("tom", CHORE, "UUID")
+
+    assert brief(harness) == []
+    assert [row[:2] for row in thread(harness)] == [("question", "agent"), ("answer", "maintainer")]
+    assert thread(harness)[1][2] == "UUID"
+    assert harness.call("ada", Inbox())["events"][-1]["type"].endswith("claim.answered")
+    assert harness.call("ada", Next())["item"] == f"gerivdb/{CHORE}"
+
+
+def test_a_deleted_answer_opens_the_question_again_and_a_deleted_question_ends_it() -> None:
+    harness = asked()
+    answer = harness.say("anna", CHORE, "UUID")
+    harness.settle()
+    harness.edit("anna", answer, "Token")
+    harness.settle()
+    assert thread(harness)[1][2] == "Token"
+    harness.act(acts.DeleteComment("anna", answer))
+    harness.settle()
+    assert CHORE not in harness.ready()
+    harness.act(acts.DeleteComment("anna", harness.own_comments(CHORE)[0].id))
+    harness.settle()
+
+    assert CHORE in harness.ready()
+
+
+def test_a_question_moves_with_its_issue_and_a_release_ends_it() -> None:
+    harness, moved = asked(), "FLUENCE#21"
+    harness.does(acts.TransferIssue, "anna", CHORE, place(OTHER).repo)
+    assert thread(harness, moved) == [("question", "agent", "UUID or token?")]
+    assert moved not in harness.ready()
+    harness.says("anna", moved, "/ecos release")
+
+    assert thread(harness, moved)[1] == ("released", "maintainer", None)
+    assert moved in harness.ready()
+
+
+@pytest.mark.long
+def test_with_a_users_token_only_the_users_own_comment_answers() -> None:
+    harness = WithAgents()
+    harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
+    harness.catch_up().catch_up()
+    assert len(harness.own_comments(CHORE)) == 1
+    assert CHORE not in harness.ready()
+    harness.say("anna", CHORE, "UUID")
+    harness.catch_up()
+
+    assert thread(harness)[1] == ("answer", "maintainer", "UUID")
+
+
+@pytest.mark.parametrize("limited", [True, False])
+def test_an_issue_that_was_given_back_three_times_waits_for_a_person(limited: bool) -> None:
+    harness = strict() if limited else AgentHarness()
+    harness.call("ada", Block(CHORE, OTHER, claim(harness)))
+    harness.does(acts.CloseIssue, "anna", OTHER)
+    for who in ("ada", "bob", "reno"):
+        harness.call(who, Release(CHORE, claim(harness, who=who)))
+
+    assert (CHORE not in harness.ready()) is limited
+    assert ["given back 3 times" in line for line in brief(harness)] == [True] * limited
+    harness.says("tom", CHORE, "/ecos release")
+    assert CHORE in harness.ready()
+
+
+def test_done_without_a_pull_request_says_who_and_how() -> None:
+    harness = strict()
+    harness.call("ada", Done(CHORE, claim(harness), "Fixed in the settings, @anna"))
+    harness.wait(120_000)
+    (posted,) = harness.said(CHORE)
+
+    assert not harness.is_open(CHORE)
+    assert posted.startswith(
+        "The agent `ada` finished this issue without a pull request:\n\n> Fixed in the settings"
+    )
+    assert "@anna" not in posted
+
+
+def test_a_person_confirms_that_an_issue_is_not_planned() -> None:
+    harness = strict()
+    token = claim(harness)
+    with pytest.raises(UserMistake, match="says why"):
+        harness.call("ada", Done(CHORE, token, not_planned=True))
+    harness.call("ada", Done(CHORE, token, "Obsolete", not_planned=True))
+    harness.settle()
+    harness.says("anna", CHORE, "Perhaps")
+    assert harness.is_open(CHORE)
+    assert "To confirm, close it as not planned" in harness.said(CHORE)[0]
+    assert "Close it as not planned" in brief(harness)[0]
+    harness.does(acts.CloseIssue, "anna", CHORE)
+    harness.does(acts.ReopenIssue, "anna", CHORE)
+
+    assert CHORE in harness.ready()
+
+
+def test_done_refuses_a_pull_request_that_closes_only_other_issues() -> None:
+    def finish(harness: AgentHarness, description: str) -> object:
+        opened = harness.act(acts.OpenPull("tom", place(CHORE).repo, "A fix", description))
+        harness.settle()
+        return harness.call(
+            "ada", Done(CHORE, claim(harness), pull_request=f"WAZAA#{opened.number}")
+        )["status"]
+
+    with pytest.raises(UserMistake, match="closes gerivdb/FLUENCE#20, not gerivdb/WAZAA#31"):
+        finish(strict(), f"Closes gerivdb/{OTHER}")
+    assert (
+        finish(strict(), "A fix")
+        == finish(AgentHarness(), f"Closes gerivdb/{OTHER}")
+        == "in-review"
+    )
