@@ -7,6 +7,7 @@ from bot.features.awareness.feature import AWARENESS
 from bot.features.branches.feature import MERGES
 from bot.features.checks.feature import CHECKS
 from bot.features.claims.feature import CLAIMING
+from bot.features.claims.repairs.feature import REPAIRING
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
 from bot.features.folding.feature import FOLDING
@@ -41,6 +42,7 @@ FEATURES: tuple[Feature, ...] = (
     IMPORTS,
     PLANS,
     MERGES,
+    REPAIRING,
     FOLDING,
     POLLING,
 )

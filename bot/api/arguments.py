@@ -44,6 +44,7 @@ class ItemRow(TypedDict, total=False):
     last_seen: str
     until: str
     pull_request: str
+    needs_repair: list[str]
     work_status: str
     reasons: list[str]
     offered_to: str

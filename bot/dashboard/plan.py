@@ -15,8 +15,8 @@ from bot.features.checks.verdict import report
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
 from bot.features.rollup.data import picture
-from bot.features.rollup.runs import RUNS, failing
 from bot.state.feature_tables.claims import taken
+from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId
 from bot.work.graph import reached
@@ -130,7 +130,7 @@ class Plan:
             "failed": [
                 {
                     "name": (run.name and self.audience.words(run.name)) or "workflow",
-                    "url": f"{self.audience.pages}/{home.name}/actions/runs/{run.id}",
+                    "url": f"{self.audience.pages}/{home.name}/{run.page}",
                 }
                 for run in failing(state, pull)
             ],

@@ -12,7 +12,6 @@ from immutables import Map
 
 from bot.feature_list import register_features
 from bot.features.rollup.data import picture
-from bot.features.rollup.runs import RUNS
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
@@ -21,6 +20,7 @@ from bot.orchestrator.scan_view import counting_unknown
 from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.state import snapshot
 from bot.state.feature_tables.plans import TRACKED
+from bot.state.feature_tables.runs import RUNS
 from bot.state.imports import scanned
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId

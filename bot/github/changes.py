@@ -11,9 +11,10 @@ from typing import Any, Generic, TypeVar
 import msgspec
 
 from bot.errors import Outage
-from bot.github.objects import Account, Id, Repository, Shape, instant, parse
+from bot.github.objects import Account, Id, Repository, Shape, instant, parse, verdict_of
 from bot.github.port import GRAPHQL, Answer, Call, Outcome
 from bot.github.reader import Issue, parsed, repository_path, spoken
+from bot.record.snapshots import Verdict
 from bot.vocabulary import InstallationId, Instant, IssueRef, RepoName
 
 Json = dict[str, Any]
@@ -68,6 +69,12 @@ class Review(Shape):
     body: str | None = None
     user: Account | None = None
     submitted_at: datetime | None = None
+    state: str = ""
+    commit_id: str | None = None
+
+    @property
+    def verdict(self) -> Verdict | None:
+        return verdict_of(self.state)
 
 
 class Numbered(Shape):
@@ -130,10 +137,11 @@ class ChangeList(Generic[T]):
     shape: type[T]
     query: tuple[tuple[str, str], ...] = ()
     within: str = ""
+    size: int = PAGE
 
     def call(self, installation: InstallationId, repo: RepoName) -> Call:
         """The address never changes, so its ETag holds until the list does."""
-        query = (*self.query, ("per_page", str(PAGE)))
+        query = (*self.query, ("per_page", str(self.size)))
         return Call(installation, "GET", f"{repository_path(repo)}/{self.path}", query, etag="")
 
     def page(self, outcome: Outcome) -> list[Listed[T]]:

@@ -14,7 +14,7 @@ from bot.frozen import dataclass
 from bot.record.comment import LARGEST
 from bot.record.listed import Relatives
 from bot.record.policy import Candidate
-from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot
+from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Verdict
 from bot.text.section import without_sections
 from bot.text.skills import marks_from
 from bot.vocabulary import (
@@ -244,6 +244,11 @@ class Comment(Shape):
     updated_at: datetime
     body: str | None = None
     user: Account | None = None
+
+
+def verdict_of(state: str | None) -> Verdict | None:
+    """``None`` for a review that only comments. REST writes the ``state`` in capitals, and webhooks do not."""
+    return next((verdict for verdict in Verdict if verdict == (state or "").lower()), None)
 
 
 class Installation(Named):

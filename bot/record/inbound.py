@@ -11,7 +11,7 @@ from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.listed import PageListed
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
-from bot.record.snapshots import Branches, Marks
+from bot.record.snapshots import Branches, Marks, Verdict
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414
 from bot.record.snapshots import ItemSnapshot as ItemSnapshot  # noqa: PLC0414
 from bot.record.snapshots import RepositorySnapshot as RepositorySnapshot  # noqa: PLC0414
@@ -69,6 +69,7 @@ class CommentWritten:
     ``imported``: it was there before and was read from a list, so its author wrote the text, and nobody is answered. It
     says nothing about its item. ``replaced``: the text before the edit; ``None`` if GitHub did not send it.
     ``not_planned``: as in ``Marks``; the webhook of a closing comment may come before that of the closing.
+    ``verdict``: that of a review, on ``commit``.
     """
 
     source: Source
@@ -78,6 +79,16 @@ class CommentWritten:
     imported: bool = False
     replaced: TextId | None = None
     not_planned: bool = False
+    verdict: Verdict | None = None
+    commit: str | None = None
+
+
+@kind("review-dismissed")
+class ReviewDismissed:
+    source: Source
+    item: IssueId
+    review: CommentId
+    reviewer: Actor
 
 
 @kind("comment-deleted")
@@ -208,7 +219,7 @@ class Pushed:
 
 @kind("workflow-ran")
 class WorkflowRan:
-    """A run of a GitHub Actions workflow ended. ``pulls`` as in ``CheckAsked``."""
+    """A workflow run, check run or commit status ended. ``pulls`` as in ``CheckAsked``."""
 
     source: Source
     run: RunSnapshot
@@ -258,6 +269,7 @@ class TextDue:
 Webhook = (
     CommentWritten
     | CommentDeleted
+    | ReviewDismissed
     | ItemWritten
     | ItemDeleted
     | ItemTransferred

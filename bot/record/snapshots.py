@@ -1,5 +1,6 @@
 """Accounts, repositories, items, comments and workflow runs, as a webhook or a list of GitHub showed them."""
 
+from enum import StrEnum
 from hashlib import sha256
 
 from bot.frozen import dataclass, replace
@@ -122,12 +123,28 @@ class CommentSnapshot:
     updated_at: Instant
 
 
+class Verdict(StrEnum):
+    APPROVED = "approved"
+    CHANGES_REQUESTED = "changes_requested"
+    DISMISSED = "dismissed"
+
+
+class RunKind(StrEnum):
+    WORKFLOW = "workflow"
+    GATE = "gate"
+    """The workflow that runs ecos's Action."""
+    CHECK = "check"
+    """A check run of another CI than GitHub Actions."""
+    STATUS = "status"
+
+
 @dataclass(frozen=True, slots=True)
 class RunSnapshot:
-    """A run of a GitHub Actions workflow that passed or failed. ``number``, then ``attempt`` say which one is newer.
+    """A result of CI that passed or failed. ``number``, then ``attempt`` say which one is newer.
 
     ``on_default``: ``commit`` was the newest one of the default branch. ``of_pull``: a pull request started it, and it
-    tried out the result of merging. ``name``: the workflow's, where the run ``failed``.
+    tried out the result of merging. ``name``: the workflow's, where the run ``failed``. ``workflow``: for a check or a
+    status, a number made from its name.
     """
 
     id: int
@@ -140,6 +157,13 @@ class RunSnapshot:
     failed: bool
     at: Instant
     name: TextId | None = None
+    kind: RunKind = RunKind.WORKFLOW
+
+    @property
+    def page(self) -> str:
+        """Its page on GitHub, below that of the repository."""
+        pages = {RunKind.CHECK: f"runs/{self.id}", RunKind.STATUS: f"commit/{self.commit}"}
+        return pages.get(self.kind, f"actions/runs/{self.id}")
 
 
 @dataclass(frozen=True, slots=True)

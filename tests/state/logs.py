@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.features.native.facts import Mirror, MirrorEnded, NativeObserved, NativeRemoved
-from bot.features.rollup.runs import RunObserved, RunsOutdated, home
+from bot.features.rollup.runs import RunsOutdated
 from bot.record import codec
 from bot.record.action import (
     Action,
@@ -73,6 +73,7 @@ from bot.record.payload import (
 from bot.record.policy import Policy
 from bot.record.text import Span
 from bot.state import keys
+from bot.state.feature_tables.runs import RunObserved, home
 from bot.state.fold import evolve
 from bot.state.kept import kept
 from bot.state.model import State

@@ -25,6 +25,7 @@ from bot.state.feature_tables.claims import (
     closers,
     deciding_pull,
 )
+from bot.state.feature_tables.repairs import is_unrepaired
 from bot.state.feature_tables.silence import silent_until
 from bot.state.model import State
 from bot.state.pending import is_ahead
@@ -71,23 +72,34 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
     item, claim = due.item, CLAIMS.of(state).get(due.item)
     if claim is None:
         return ()
-    pull, wake = deciding_pull(item, state), next_time(claim)
+    pull = deciding_pull(item, state)
     if pull is not None and not pull.is_open_pull:
         return (ClaimEnded(item, End.MERGED),)
     if not is_workable(item, state):
         return (ClaimEnded(item, End.CLOSED),)
     if not _registered(claim.holder, state):
         return (ClaimEnded(item, End.REMOVED),)
+    if claim.repairs and any(
+        one == claim.pull and is_unrepaired(one, state) for one in closers(item, state)
+    ):
+        return _in_time(due, claim, now)
     if pull is not None:
-        return () if claim.pull == pull.id else (ClaimStaged(item, Stage.IN_REVIEW, pull.id),)
+        in_review = (claim.stage, claim.pull) == (Stage.IN_REVIEW, pull.id)
+        return () if in_review else (ClaimStaged(item, Stage.IN_REVIEW, pull.id),)
     if claim.pull is not None:
         return _after_review(item, claim.holder, claim.pull, state)
+    return _in_time(due, claim, now)
+
+
+def _in_time(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fact, ...]:
+    """What the time changes: first the holder is warned, then the claim expires."""
+    item, wake = due.item, next_time(claim)
     if is_ahead(claim.seen, now):
         return (ClaimRenewed(item),)
     if wake is None or now < wake:
         return ()
     if claim.stage is Stage.CLAIMED:
-        return (ClaimStaged(item, Stage.ENDING),)
+        return (ClaimStaged(item, Stage.ENDING, claim.pull),)
     return (ClaimEnded(item, End.EXPIRED),) if due.may_expire else ()
 
 

@@ -131,7 +131,7 @@ class ConsentChanged(Fact):
 
 
 def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
-    CLAIMS.put(branch, fact.item, Claim(fact.holder, index, fact.lasting, now), index)
+    CLAIMS.put(branch, fact.item, Claim(fact.holder, index, fact.lasting, now, began=now), index)
     OFFERS.drop(branch, fact.item, index)
     if not fact.holder.agent:
         _own(branch, fact.item, fact.holder, True, index)

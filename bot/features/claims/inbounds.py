@@ -22,7 +22,8 @@ class Verb(StrEnum):
 class WorkCalled(FeatureInbound):
     """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``.
 
-    ``pull``: the pull request with which it is done.
+    ``pull``: the pull request with which it is done, or that a claim is to repair. ``own_pull``: the caller may have
+    opened it.
     """
 
     item: IssueId
@@ -33,6 +34,7 @@ class WorkCalled(FeatureInbound):
     text: TextId | None = None
     title: TextId | None = None
     pull: IssueId | None = None
+    own_pull: bool = False
 
 
 @kind("claim-refused")

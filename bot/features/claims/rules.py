@@ -17,6 +17,7 @@ from bot.features.claims.facts import (
 )
 from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.repairs import rules as repairs
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
@@ -61,6 +62,8 @@ def act(
 ) -> tuple[Fact, ...] | WorkRefused:
     """The facts that follow from ``call``. A ``maintainer`` may also release the claims of others."""
     done = _facts(call, state, now, maintainer) if call.item in state.items else Reason.NO_WORK
+    if not isinstance(done, Reason) and call.verb is Verb.DONE:
+        done += repairs.finished(call, state)
     if not isinstance(done, Reason) and call.text and call.verb is not Verb.FILE:
         full = len(NOTES.of(state).get(call.item, ())) >= MOST_NOTES
         done = Reason.NOTES_FULL if full else (NoteAdded(call.item, call.by, call.text), *done)
@@ -76,7 +79,8 @@ def forbidden(call: WorkCalled, work: Work) -> WorkRefused | None:
         closes = claim is not None and claim.pull is None and call.pull is None
         unfinished = closes and deciding_pull(item, work.state) is None and work.obstacles(item)
         return WorkRefused(item, Reason.UNFINISHED) if unfinished else None
-    if call.verb is not Verb.CLAIM or _is_person(call) or work.status(item) is Status.READY:
+    wanted = Status.IN_REVIEW if call.pull else Status.READY
+    if call.verb is not Verb.CLAIM or _is_person(call) or work.status(item) is wanted:
         return None
     return WorkRefused(item, Reason.BLOCKED if work.obstacles(item) else Reason.NOT_READY)
 
@@ -107,6 +111,8 @@ def _facts(
     if call.token is not None and not held:
         return Reason.NOT_HOLDER
     match call.verb:
+        case Verb.CLAIM if call.pull is not None:
+            return repairs.begun(call, call.lasting or FOR_AGENTS, state, now)
         case Verb.CLAIM:
             lasting = call.lasting or (FOR_PEOPLE if person else FOR_AGENTS)
             return _obstacle(call, state, person) or (*cleared, ItemClaimed(item, call.by, lasting))

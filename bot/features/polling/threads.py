@@ -15,8 +15,10 @@ from bot.orchestrator.sync.import_differences import is_at
 from bot.orchestrator.sync.import_piece import Import
 from bot.record.comment import CommentKind
 from bot.record.link import Origin
+from bot.record.snapshots import Verdict
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.repairs import repair_of
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState, RepoName, UserId
 
 
@@ -60,7 +62,7 @@ async def complete(work: Import, thread: Thread, since: Instant) -> None:
     if read.kind is ItemKind.PULL_REQUEST:
         outcome = await work.ask(changes.pull_call(work.access, work.ref(read.number)))
         thread.pull = reader.if_present(outcome, Json, "a pull request")
-        thread.comments += await _reviews(work, item, since) if thread.pull else ()
+        thread.comments += await _reviews(work, thread, since) if thread.pull else ()
     moves = [instant(e.read.created_at) for e in thread.events if e.read.event == "transferred"]
     unknown = item not in work.state.items and read.created_at < max(since, read.updated_at)
     if (moves or unknown) and await comparing.transferred(work, read):
@@ -127,24 +129,31 @@ async def _item(work: Import, ref: IssueRef) -> Listed[ChangedItem] | None:
     return item if is_at(reader.item_from(item.read), ref) else None
 
 
-async def _reviews(work: Import, pull: IssueId, since: Instant) -> list[Written]:
-    """Those that are new, or say something else than the state knows."""
+async def _reviews(work: Import, thread: Thread, since: Instant) -> list[Written]:
+    """Those that are new, or say something else than the state knows. It notes dismissed requests for changes."""
+    pull = IssueId(work.repo, thread.read.number)
     call = changes.reviews_call(work.access, work.ref(pull.number))
     read = partial(changes.entries, shape=changes.Review, what="reviews")
     try:
         reviews = await listing.whole(work.ask, call, read)
     except NotOffered:
         return []
-    written = []
+    written, dismissed = [], thread.dismissed
     for listed in reviews:
-        if listed.read.submitted_at is None or not listed.read.body:
+        if listed.read.submitted_at is None or not (listed.read.body or listed.read.verdict):
             continue
         review = Written.review(listed, instant(listed.read.submitted_at))
         known = work.state.statements.get(Origin(pull, review.id))
         words = work.context.words(known.text) if known and known.text else None
+        if listed.read.verdict is Verdict.DISMISSED and _is_requested(work, pull, review):
+            dismissed.append(review)
         if review.created_at >= since or words not in (None, listed.read.body):
             written.append(review)
     return written
+
+
+def _is_requested(work: Import, pull: IssueId, review: Written) -> bool:
+    return any(request.review == review.id for request in repair_of(pull, work.state).requests)
 
 
 def _differences(work: Import, thread: Thread) -> Differences:

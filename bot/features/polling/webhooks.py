@@ -98,7 +98,7 @@ class Thread:
     """An item with its new comments and events. ``pull``: a pull request as itself.
 
     ``new``: it was opened since the last poll. ``explained``: when its newest comment or event was made.
-    ``arrived``: when it was transferred here.
+    ``arrived``: when it was transferred here. ``dismissed``: reviews that the state has as requests for changes.
     """
 
     item: Listed[ChangedItem]
@@ -110,6 +110,7 @@ class Thread:
     new: bool = False
     explained: Instant = Instant(0)
     arrived: Instant = Instant(0)
+    dismissed: list[Written] = field(default_factory=list)
 
     @property
     def unexplained(self) -> bool:
@@ -148,7 +149,7 @@ class Window:
 def hooks_of(thread: Thread, window: Window) -> list[Hook]:
     """An edit of the body comes first, so that no other payload shows the new text as its author's."""
     first = [*_text(thread, window)]
-    acts = [*_closing(thread, window), *_marks(thread)]
+    acts = [*_closing(thread, window), *_marks(thread), *_dismissals(thread)]
     comments = [_comment(thread, comment, window) for comment in thread.comments]
     return [*first, *sorted([*comments, *acts], key=lambda hook: hook.at)]
 
@@ -260,6 +261,13 @@ def _marks(thread: Thread) -> Iterator[Hook]:
         named = {name: event.json.get(name) for name in ("label", "assignee")}
         payload = {"action": event.read.event, "sender": by, **named}
         yield _of_item(thread, f"event/{event.read.id}", instant(event.read.created_at), payload)
+
+
+def _dismissals(thread: Thread) -> Iterator[Hook]:
+    """The list of reviews does not say who dismissed one."""
+    for review in thread.dismissed:
+        payload = {"action": "dismissed", "pull_request": thread.item.json, "review": review.json}
+        yield Hook(f"dismissed/{review.id}", thread.read.updated_at, "pull_request_review", payload)
 
 
 def _comment(thread: Thread, comment: Written, window: Window) -> Hook:

@@ -1,4 +1,4 @@
-"""Runs the polling: one coroutine for each repository, one for the list of repositories, and two that compare.
+"""Runs the polling: one coroutine for each repository, one for their list, one for CI, and two that compare.
 
 The list of repositories also shows whether GitHub can be reached. While it cannot, nothing else is asked.
 """
@@ -11,6 +11,7 @@ from hashlib import sha256
 from bot.errors import Outage
 from bot.features.polling import comparing, schedule
 from bot.features.polling.repository import PREFIX, RepositoryPoll
+from bot.features.polling.results import ResultPoll
 from bot.features.polling.webhooks import push
 from bot.frozen import dataclass, field
 from bot.github import changes, listing, reader
@@ -129,6 +130,8 @@ class Poller(FeatureWorker):
         context.watch(lambda state: state.repositories, self._check)
         context.scheduler.start(self._compare("relations", pace.relations, self._relations))
         context.scheduler.start(self._compare("deletions", pace.deletions, self._deletions))
+        if not pace.beside_webhooks:
+            context.scheduler.start(self._read_results())
 
     async def _list(self) -> None:
         """Read the repositories, have the survey log what changed in them, and plan the polls."""
@@ -322,6 +325,18 @@ class Poller(FeatureWorker):
             if order(repo)[0] + interval <= context.now + gap:
                 self._served[repo].compared[what] = context.now
                 await self._attempt(repo, partial(compare, repo))
+
+    async def _read_results(self) -> None:
+        """One commit in each active interval, so they take at most 12 requests a minute."""
+        context, results = self._context, ResultPoll()
+        while True:
+            await context.scheduler.sleep_until(Instant(context.now + self._pace.active))
+            if not context.state.links_of or not self._may_ask() or self._is_saving():
+                continue
+            polls = {repo: s.poll for repo, s in self._served.items() if self._is_polled(repo)}
+            if target := results.due(context.state, polls, self._pace, context.now):
+                read = partial(results.read, self._work(target.repo), polls[target.repo], target)
+                await self._attempt(target.repo, read)
 
     async def _relations(self, repo: RepoId) -> None:
         await comparing.relations(self._work(repo), self._served[repo].pages)

@@ -4,11 +4,11 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 
-from bot.features.rollup.runs import failing, home
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, other_end
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
+from bot.state.feature_tables.runs import failing, home
 from bot.state.places import MOST
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.order import sort_out

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from operator import itemgetter
 
 from bot.features.rollup.comment import ROLL_UP
-from bot.features.rollup.runs import RUNS, failing, shown_at
+from bot.features.rollup.runs import shown_at
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
@@ -20,6 +20,7 @@ from bot.record.link import Link
 from bot.state import repo_settings
 from bot.state.feature_tables.claims import HOLDING, closed_by, taken
 from bot.state.feature_tables.plans import TRACKED
+from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, Relation, TextId

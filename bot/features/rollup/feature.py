@@ -4,13 +4,14 @@ from bot.features.rollup import layout
 from bot.features.rollup.comment import ROLL_UP, roll_up, settle_roll_up
 from bot.features.rollup.due import due
 from bot.features.rollup.events import EVENTS
-from bot.features.rollup.runs import FOLDS, NEEDS, RUNS, observe
+from bot.features.rollup.runs import FOLDS, NEEDS, observe
 from bot.features.rollup.texts import SENTENCES
 from bot.features.rollup.wanted import outdated, preview, rested, worded
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
+from bot.state.feature_tables.runs import RUNS
 from bot.state.kept import Kept
 
 ROLLUP = Feature(

@@ -1,4 +1,4 @@
-"""The newest runs of GitHub Actions workflows: on the default branch, and on the newest commit of each pull request.
+"""The newest workflow runs, checks and statuses: on the default branch, and on the newest commit of each pull request.
 
 Runs may arrive in any order, so passed runs are kept too: they override an older failed run that arrives later.
 """
@@ -14,34 +14,15 @@ from bot.record.fact import Fact, HeadObserved
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, RunSnapshot, WorkflowRan
 from bot.record.kind import kind
 from bot.state import keys, repo_settings
+from bot.state.feature_tables.runs import RUNS, RunObserved, home
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.tables import FeatureTable
-from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
+from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState
 
 UNUSED = Duration(35 * DAY)
 """A workflow that has not run on the default branch for this long, while others have, counts as removed."""
 EARLY = 50
 """The most runs on commits of no known pull request that are kept per repository."""
-
-RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
-"""Pull request → the newest run of each workflow on its newest commit, sorted.
-
-The number 0, which no item has, stands for the repository. It holds the newest runs on the default branch, and recent
-ones on other commits, since the webhook about their pull request may come later.
-"""
-
-
-def home(repo: RepoId) -> IssueId:
-    return IssueId(repo, 0)
-
-
-@kind("run-observed")
-class RunObserved(Fact):
-    """``run`` is the newest of its workflow at ``item``: a pull request or, with the number 0, a repository."""
-
-    item: IssueId
-    run: RunSnapshot
 
 
 @kind("runs-outdated")
@@ -70,12 +51,6 @@ def _outdate(branch: State, fact: RunsOutdated, index: Index, now: Instant) -> N
 
 
 FOLDS = (Fold(RunObserved, _observe), Fold(RunsOutdated, _outdate))
-
-
-def failing(state: State, item: IssueId) -> tuple[RunSnapshot, ...]:
-    """The newest runs that failed: of a pull request, or on the default branch of a repository (number 0)."""
-    known = RUNS.of(state).get(item, ())
-    return tuple(one for one in known if one.failed and (item.number or one.on_default))
 
 
 def observe(inbound: Inbound, situation: Situation) -> Decision:

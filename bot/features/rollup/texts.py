@@ -1,8 +1,9 @@
 """The words of a roll-up, and how `ecos why` describes its pin and workflow runs."""
 
 from bot.features.rollup.pin import PinEnd, PinEnded
-from bot.features.rollup.runs import RunObserved, RunsOutdated
+from bot.features.rollup.runs import RunsOutdated
 from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.state.feature_tables.runs import RunObserved
 from bot.text.templates import Texts
 
 TEXTS = Texts(__file__)
@@ -18,7 +19,7 @@ def _observed(fact: RunObserved, log: LogText) -> str:
     where = log.item(fact.item) if fact.item.number else log.repository(fact.item.repo)
     name = f" {log.text(fact.run.name)}" if fact.run.name else ""
     end = "failed" if fact.run.failed else "passed"
-    return f"workflow{name} {end} on {fact.run.commit[:7]}, its newest run for {where}"
+    return f"{fact.run.kind}{name} {end} on {fact.run.commit[:7]}, its newest run for {where}"
 
 
 SENTENCES = (

@@ -31,6 +31,7 @@ from bot.record.inbound import (
     RepositoryChange,
     RepositoryChanged,
     RepositorySnapshot,
+    ReviewDismissed,
     Source,
     SweepDue,
     TextDue,
@@ -122,7 +123,7 @@ def lane_of(inbound: Inbound) -> IssueId | None:
     match inbound:
         case CommentWritten() | CommentDeleted() | ItemWritten():
             return inbound.item.id
-        case ItemDeleted() | ItemTransferred():
+        case ItemDeleted() | ItemTransferred() | ReviewDismissed():
             return inbound.item
         case RelationChanged(_, link):
             return link.source  # both ends send a webhook, so both must be in one lane

@@ -28,6 +28,7 @@ from bot.record.inbound import (
     Pushed,
     RelationChanged,
     RepositoryChanged,
+    ReviewDismissed,
     SweepDue,
     TextDue,
     WorkFailed,
@@ -65,6 +66,8 @@ class Sentences(LogText):
                 return f"{source.sender.login} {verb} {self.place(Origin(item.id, comment.id))}"
             case CommentDeleted(source, item, comment):
                 return f"{source.sender.login} deleted {self.place(Origin(item.id, comment))}"
+            case ReviewDismissed(source, item, review):
+                return f"{source.sender.login} dismissed {self.place(Origin(item, review))}"
             case ItemWritten(source, item, change):
                 return f"{source.sender.login}: {self.item(item.id)} {change.value}"
             case ItemDeleted(source, item):
@@ -94,7 +97,9 @@ class Sentences(LogText):
                 return f"{source.sender.login} pushed changes of {', '.join(changed)}"
             case WorkflowRan(_, run):
                 name = f" {self.text(run.name)}" if run.name else ""
-                return f"workflow{name} {'failed' if run.failed else 'passed'} on {run.commit[:7]}"
+                return (
+                    f"{run.kind}{name} {'failed' if run.failed else 'passed'} on {run.commit[:7]}"
+                )
             case OperatorSpoke(operator, words):
                 return f"{operator} typed on the terminal: {quoted(' '.join(words))}"
             case TextDue(_, origin):

@@ -81,6 +81,7 @@ class Claim:
     """``token``: the index of the claim's entry. ``seen``: the last sign of life. ``pull``: the one in review.
 
     ``extra``: the time that it gained since ``seen`` because ecos was away, counted up to ``extended_at``.
+    ``began``: when it was made.
     """
 
     holder: Holder
@@ -91,6 +92,12 @@ class Claim:
     pull: IssueId | None = None
     extra: Duration = Duration(0)
     extended_at: Instant = Instant(0)
+    began: Instant = Instant(0)
+
+    @property
+    def repairs(self) -> bool:
+        """Whether its holder works on ``pull`` again."""
+        return self.pull is not None and self.stage in (Stage.CLAIMED, Stage.ENDING)
 
     @property
     def until(self) -> Instant | None:

@@ -1,4 +1,4 @@
-"""What happens to code: requests for checks, merge queues, pushes, and workflow runs that ended.
+"""What happens to code: requests for checks, merge queues, pushes, and results of CI.
 
 Their shapes, and what becomes of them.
 """
@@ -6,8 +6,11 @@ Their shapes, and what becomes of them.
 import re
 from datetime import datetime
 from functools import partial
+from hashlib import sha256
 from typing import Any
 
+from bot.frozen import replace
+from bot.github.ci import FAILED, CiApp, is_gate
 from bot.github.objects import Commit, Id, Sha, Shape, instant
 from bot.record.inbound import (
     CheckAsked,
@@ -18,13 +21,12 @@ from bot.record.inbound import (
     WorkflowRan,
 )
 from bot.record.policy import PATHS
+from bot.record.snapshots import RunKind
 from bot.record.text import Place
 from bot.vocabulary import IssueId
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
 
-FAILED = {"success": False, "failure": True, "timed_out": True, "startup_failure": True}
-"""Other ends, such as ``cancelled`` or ``skipped``, say nothing about the code: the run before them still counts."""
 DYNAMIC = "dynamic"
 """The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""
 
@@ -72,6 +74,7 @@ def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound |
             failed,
             instant(run.updated_at),
             collector.lay_aside(name, Place(repository.id)) if failed and name else None,
+            RunKind.GATE if is_gate(name) else RunKind.WORKFLOW,
         ),
         tuple(
             one.number
@@ -99,13 +102,44 @@ class Button(Shape):
     identifier: str
 
 
+class Suite(Shape):
+    head_branch: str | None = None
+
+
+class CheckRun(Checked):
+    id: Id | None = None
+    name: str = ""
+    conclusion: str | None = None
+    completed_at: datetime | None = None
+    app: CiApp | None = None
+    check_suite: Suite | None = None
+
+
 class CheckRunEvent(InRepository, kw_only=True):
-    check_run: Checked
+    repository: HomeRepository
+    check_run: CheckRun
     requested_action: Button | None = None
 
 
 class CheckSuiteEvent(InRepository, kw_only=True):
     check_suite: Checked
+
+
+class Tip(Shape):
+    name: str
+    commit: Commit
+
+
+class StatusEvent(InRepository, kw_only=True):
+    """``branches``: some of those that contain the commit, each with its newest one."""
+
+    repository: HomeRepository
+    id: Id
+    sha: Sha
+    context: str
+    state: str
+    updated_at: datetime
+    branches: tuple[Tip, ...] = ()
 
 
 class MergeGroup(Shape):
@@ -130,6 +164,45 @@ class PushEvent(InRepository, kw_only=True):
     forced: bool = False
     deleted: bool = False
     commits: tuple[PushedCommit, ...] = ()
+
+
+def _check_ended(collector: TextCollector, event: CheckRunEvent) -> Inbound | None:
+    """``None`` for a job of GitHub Actions: its workflow run is logged."""
+    check, home = event.check_run, event.repository
+    failed = FAILED.get(check.conclusion or "")
+    if (
+        failed is None
+        or not (check.id and check.completed_at)
+        or (check.app and check.app.is_actions)
+    ):
+        return None
+    on_default = (
+        check.check_suite is not None and check.check_suite.head_branch == home.default_branch
+    )
+    at = instant(check.completed_at)
+    run = RunSnapshot(check.id, 0, check.id, 1, check.head_sha, on_default, False, failed, at)
+    return _reported(collector, event, replace(run, kind=RunKind.CHECK), check.name)
+
+
+def _status_set(collector: TextCollector, event: StatusEvent) -> Inbound | None:
+    if (failed := FAILED.get(event.state)) is None:
+        return None
+    on_default = Tip(event.repository.default_branch, Commit(event.sha)) in event.branches
+    at = instant(event.updated_at)
+    run = RunSnapshot(event.id, 0, event.id, 1, event.sha, on_default, False, failed, at)
+    return _reported(collector, event, replace(run, kind=RunKind.STATUS), event.context)
+
+
+def _reported(
+    collector: TextCollector, event: InRepository, run: RunSnapshot, name: str
+) -> Inbound | None:
+    """``None`` for what ecos writes itself."""
+    if is_gate(name):
+        return None
+    digest = sha256(f"{run.kind}/{name.casefold()}".encode("utf-8", "replace")).digest()
+    text = collector.lay_aside(name, Place(event.repository.id)) if run.failed and name else None
+    run = replace(run, workflow=int.from_bytes(digest[:6], "big"), name=text)
+    return WorkflowRan(collector.source(event), run)
 
 
 def _run_asked(collector: TextCollector, event: CheckRunEvent) -> Inbound:
@@ -171,11 +244,13 @@ def _pushed(collector: TextCollector, event: PushEvent) -> Inbound | None:
 
 
 ROWS: dict[tuple[str, str], Any] = {
+    ("check_run", "completed"): _check_ended,
     ("check_run", "rerequested"): _run_asked,
     ("check_run", "requested_action"): _run_asked,
     ("check_suite", "rerequested"): _suite_asked,
     ("merge_group", "checks_requested"): partial(_queued, present=True),
     ("merge_group", "destroyed"): partial(_queued, present=False),
     ("push", ""): _pushed,
+    ("status", ""): _status_set,
     ("workflow_run", "completed"): workflow_ran,
 }

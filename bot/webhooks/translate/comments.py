@@ -1,12 +1,18 @@
 """Translates what people write below an item: comments of its thread, reviews, and comments on lines of a diff."""
 
-from bot.frozen import dataclass
-from bot.github.objects import Comment, Item, actor, instant
+from bot.frozen import dataclass, replace
+from bot.github.objects import Comment, Item, actor, instant, verdict_of
 from bot.record.comment import CommentKind, comment_id
-from bot.record.inbound import CommentDeleted, CommentSnapshot, CommentWritten, Inbound
+from bot.record.inbound import (
+    CommentDeleted,
+    CommentSnapshot,
+    CommentWritten,
+    Inbound,
+    ReviewDismissed,
+)
 from bot.record.text import Place
 from bot.text.skills import NOT_PLANNED
-from bot.vocabulary import CommentId, ItemKind
+from bot.vocabulary import CommentId, IssueId, ItemKind
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, ReviewEvent
 
@@ -34,19 +40,26 @@ def comment_deleted(collector: TextCollector, event: CommentEvent | ReviewCommen
 
 
 def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool) -> Inbound | None:
-    """``None`` for a review without a text of its own: GitHub sends one with each comment on a line.
+    """``None`` for a review without a text or a verdict: GitHub sends one with each comment on a line.
 
     Where GitHub does not say when a review was changed, the time of its pull request is used.
     """
     review, pull = event.review, event.pull_request
-    if not review.body and not edited:
+    verdict = verdict_of(review.state)
+    if not (review.body or verdict or edited):
         return None
     changed = review.updated_at or pull.updated_at
     comment = Comment(review.id, review.submitted_at or changed, changed, review.body, review.user)
     id_ = comment_id(CommentKind.REVIEW, review.id)
-    return _written(
-        collector, event, _CommentParts(pull, comment, id_, ItemKind.PULL_REQUEST), edited=edited
-    )
+    parts = _CommentParts(pull, comment, id_, ItemKind.PULL_REQUEST)
+    written = _written(collector, event, parts, edited=edited)
+    return replace(written, verdict=verdict, commit=review.commit_id) if verdict else written
+
+
+def review_dismissed(collector: TextCollector, event: ReviewEvent) -> Inbound:
+    pull = IssueId(event.repository.id, event.pull_request.number)
+    review = comment_id(CommentKind.REVIEW, event.review.id)
+    return ReviewDismissed(collector.source(event), pull, review, actor(event.review.user))
 
 
 def _comment_parts(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
@@ -63,7 +76,7 @@ def _written(
     parts: _CommentParts,
     *,
     edited: bool,
-) -> Inbound:
+) -> CommentWritten:
     comment = parts.comment
     place = Place(event.repository.id, parts.item.number, parts.id)
     before = event.changes.body.from_ if event.changes and event.changes.body else None

@@ -11,6 +11,7 @@ from bot.webhooks.translate.code_events import (
     CheckSuiteEvent,
     MergeGroupEvent,
     PushEvent,
+    StatusEvent,
     WorkflowRunEvent,
 )
 from bot.webhooks.translate.shapes import (
@@ -47,6 +48,7 @@ _decoders: Mapping[str, Callable[[bytes], Any]] = {
         "merge_group": MergeGroupEvent,
         "push": PushEvent,
         "workflow_run": WorkflowRunEvent,
+        "status": StatusEvent,
         "repository": RepositoryEvent,
         "installation": InstallationEvent,
         "installation_repositories": InstallationEvent,

@@ -22,6 +22,7 @@ from bot.github.objects import (
     Owner,
     Pull,
     Repository,
+    Sha,
     Shape,
 )
 
@@ -67,6 +68,8 @@ class Review(Shape):
     updated_at: datetime | None = None
     body: str | None = None
     user: Account | None = None
+    state: str | None = None
+    commit_id: Sha | None = None
 
 
 class Envelope(Shape):

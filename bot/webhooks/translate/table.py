@@ -27,6 +27,7 @@ from bot.webhooks.translate.code_events import ROWS
 from bot.webhooks.translate.comments import (
     comment_deleted,
     comment_written,
+    review_dismissed,
     review_written,
 )
 from bot.webhooks.translate.items import (
@@ -140,6 +141,7 @@ _TABLE: Mapping[tuple[str, str], Row] = {
     # a review cannot be deleted, and one that is dismissed still says what it said
     ("pull_request_review", "submitted"): partial(review_written, edited=False),
     ("pull_request_review", "edited"): partial(review_written, edited=True),
+    ("pull_request_review", "dismissed"): review_dismissed,
     ("issues", "opened"): partial(issue_written, change=ItemChange.OPENED),
     ("issues", "edited"): partial(issue_written, change=ItemChange.EDITED),
     ("issues", "closed"): partial(issue_written, change=ItemChange.CLOSED),

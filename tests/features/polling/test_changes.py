@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.rollup.runs import failing
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan
 from bot.orchestrator.runtime.limits import SLOW_POLLING
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.runs import failing
 from bot.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, place

@@ -2,10 +2,10 @@
 
 from itertools import permutations
 
-from bot.features.rollup.runs import RunObserved, home
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.record.inbound import RunSnapshot
+from bot.state.feature_tables.runs import RunObserved, home
 from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoName, TextId
 from tests.features.rollup.test_rollup import PLAN, scene
 from tests.replica.harness import ReplicaHarness, place, policy

@@ -5,11 +5,13 @@ from collections import Counter, deque
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from heapq import nsmallest
+from itertools import chain
 from operator import itemgetter
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.facts import ClaimEnded, End
+from bot.features.claims.repairs.offering import repairable, repairs_for, why_repair
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
@@ -21,7 +23,7 @@ from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import Board
 from bot.work.changes import touched
-from bot.work.order import Ranked, Selection, Sorted
+from bot.work.order import Ranked, Ranker, Selection, Sorted
 from bot.work.status import TAKEN, Status, Work
 
 KEPT = 64
@@ -54,14 +56,19 @@ class Backlog:
         wanted: Selection,
         tried: Collection[IssueId] = (),
     ) -> Ranked | None:
-        """The first that is ready and that nobody is asking for: offers to the caller first, those to others last."""
+        """The first that nobody is asking for: repairs, offers to the caller, the rest, and offers to others last."""
         state, name = caller.state, str(caller.holder)
         skipped, offers = {*self.released(caller.holder.agent), *tried}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
-        for one in self._board(caller).sorted(plan).ready:
+        board = self._board(caller)
+        items = board.sorted(plan)
+        repairs = [item for item in repairs_for(caller, board.work) if item in items.others]
+        for one in chain(map(Ranker(board.work).ranked, repairs), items.ready):
             if one.item in self._asked or one.item in skipped or not wanted.has(one.item, state):
                 continue
+            if one.item in repairs:
+                return one
             offer = offers.get(one.item)
             if (offer is None and not own) or (offer is not None and offer.worker == name):
                 return one
@@ -135,6 +142,9 @@ async def scope(
 
 
 async def described(caller: Caller, rank: Ranked) -> ItemRow:
+    if pull := repairable(caller, rank.item):
+        repair: ItemRow = {"why": why_repair(caller, pull), **caller.status(rank.item)}
+        return {**await caller.titled(rank.item), **repair}
     return {
         **await offered(caller, rank.item),
         "why": str(why(rank, caller.name)),

@@ -11,6 +11,7 @@ from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.repairs.offering import is_callers, repairable, with_repair
 from bot.features.claims.rules import act, forbidden, hindrances
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
@@ -23,6 +24,7 @@ from bot.features.claims.tools.next_issue import NextIssue
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
 from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
+from bot.state.feature_tables.repairs import causes, flaws
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
@@ -49,7 +51,8 @@ class ClaimTools:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
         now = self._calls.ports.now()
         for item, claim in claims.items():
-            if claim.until is not None and now - claim.seen >= min(MINUTE, claim.lasting // 10):
+            counts = claim.until or (claim.pull and causes(claim.pull, self._calls.replica.state))
+            if counts and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
 
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
@@ -71,8 +74,10 @@ class ClaimTools:
                 "`inbox` lists them" if len(others) >= MOST_CLAIMS else "other instances have some"
             )
             raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; {where}")
+        pull = repairable(caller, item)
+        reasons_to_repair = flaws(pull, caller.state) if pull else []
         cause = await self._decide(
-            caller, WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
+            caller, WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting, pull=pull)
         )
         if isinstance(cause, WorkRefused):
             return cause
@@ -83,7 +88,8 @@ class ClaimTools:
         if caller.holder == TERMINAL and (reasons := hindrances(item, caller.work())):
             also += f" It is not ready: {reasons_words(reasons, caller.name)}."
         message = f"You hold {caller.name(item)} with token {token}.{also}"
-        return success(message, {"token": token, **caller.status(item)})
+        outcome = success(message, {"token": token, **caller.status(item)})
+        return with_repair(caller, outcome, pull, reasons_to_repair) if pull else outcome
 
     async def note(self, caller: Caller, asked: tools.Note) -> Outcome:
         call = _call(caller, Verb.NOTE, caller.workable(asked.item), asked.token)
@@ -98,7 +104,8 @@ class ClaimTools:
     async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
         pull = pull_for(caller, item, asked.pull_request)
-        call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull)
+        own = pull is not None and await is_callers(caller, item, pull)
+        call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull, own_pull=own)
         waits = pull or deciding_pull(item, caller.state)
         message = "{} is left to its pull request." if waits else "{} is closed in a moment."
         return await self._answer(caller, call, message, note)

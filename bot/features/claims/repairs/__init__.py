@@ -1,0 +1,1 @@
+"""Brings failed checks and reviews of an agent's pull request back to an agent."""

@@ -1,0 +1,58 @@
+"""The facts about repairs, and how they change the state."""
+
+from bot.frozen import replace
+from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.repairs import REPAIRS, Repair
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.vocabulary import Index, Instant, IssueId
+
+
+@kind("repair-noted")
+class RepairNoted(Fact):
+    """``repair`` is ``None`` once the pull request ``item`` is closed."""
+
+    item: IssueId
+    repair: Repair | None
+
+
+@kind("repair-begun")
+class RepairBegun(Fact):
+    """The new claim of ``item`` is for the repair of ``pull``."""
+
+    item: IssueId
+    pull: IssueId
+
+
+def _note(branch: State, fact: RepairNoted, index: Index, now: Instant) -> None:
+    if fact.repair is None:
+        REPAIRS.drop(branch, fact.item, index)
+    else:
+        REPAIRS.put(branch, fact.item, fact.repair, index)
+
+
+def _begin(branch: State, fact: RepairBegun, index: Index, now: Instant) -> None:
+    if claim := CLAIMS.of(branch).get(fact.item):
+        CLAIMS.put(branch, fact.item, replace(claim, pull=fact.pull), index)
+
+
+def _noted(fact: RepairNoted, log: LogText) -> str:
+    name, repair = log.item(fact.item), fact.repair
+    if repair is None:
+        return f"{name} gets no more repairs"
+    return (
+        f"{name} is the work of {repair.maker or 'no agent'}; "
+        f"requests for changes: {len(repair.requests)}, repairs: {repair.attempts}"
+    )
+
+
+FOLDS = (Fold(RepairNoted, _note), Fold(RepairBegun, _begin))
+SENTENCES = (
+    LogDescription(RepairNoted, _noted),
+    LogDescription(
+        RepairBegun,
+        lambda fact, log: f"the claim of {log.item(fact.item)} is to repair {log.item(fact.pull)}",
+    ),
+)

@@ -1,0 +1,67 @@
+"""Which repairs a caller can take, and which pull requests count as its work."""
+
+from bot.api.arguments import Outcome
+from bot.api.caller import Caller
+from bot.features.claims.repairs.rules import is_first, may_take
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.repairs import REPAIRS, causes, flaws, issue_of, pull_to_repair
+from bot.vocabulary import IssueId
+from bot.work.status import Status, Work
+
+WORDS = {
+    "checks-failed": "checks failed",
+    "changes-requested": "changes were requested",
+    "repair-requested": "a repair was requested",
+}
+
+
+def repairable(caller: Caller, item: IssueId) -> IssueId | None:
+    """The pull request of ``item`` that needs repair, if the caller may work on it."""
+    pull = pull_to_repair(item, caller.state)
+    return pull if pull and pull.repo in caller.works else None
+
+
+def repairs_for(caller: Caller, work: Work) -> list[IssueId]:
+    """The issues: the caller's own first, then those whose pull request has waited longest."""
+    state, now, ranked = caller.state, caller.ports.now(), []
+    for pull in REPAIRS.of(state):
+        if pull.repo not in caller.works or not (reasons := causes(pull, state)):
+            continue
+        item = issue_of(pull, state)
+        if item is None or item.repo not in caller.works or pull_to_repair(item, state) != pull:
+            continue
+        if (
+            may_take(caller.holder, item, pull, state, now)
+            and work.status(item) is Status.IN_REVIEW
+        ):
+            first = is_first(caller.holder, item, pull, state)
+            ranked.append((not first, min(cause.at for cause in reasons), item))
+    return [item for *_, item in sorted(ranked)]
+
+
+def why_repair(caller: Caller, pull: IssueId) -> str:
+    reasons = ", ".join(WORDS[flaw] for flaw in flaws(pull, caller.state))
+    return f"{caller.name(pull)} needs repair: {reasons}"
+
+
+def with_repair(caller: Caller, claimed: Outcome, pull: IssueId, reasons: list[str]) -> Outcome:
+    """The answer to a claim, with what the repair is."""
+    name = str(caller.name(pull))
+    message = (
+        f"{claimed['message']} Repair {name}: `context` has its branch, failed checks and reviews. "
+        "Push to that branch, then call `done`."
+    )
+    return {**claimed, "message": message, "pull_request": name, "needs_repair": reasons}
+
+
+async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
+    """Whether the holder of ``item`` may have opened ``pull``.
+
+    An agent without an account pushes as some person with rights, so only the time can tell its work from theirs.
+    """
+    snapshot, claim = caller.state.items[pull], CLAIMS.of(caller.state).get(item)
+    if caller.holder.login:
+        return caller.holder.has_account(snapshot.author.login)
+    if claim is None or snapshot.created_at < claim.began - claim.began % 1_000:
+        return False
+    return (await caller.passage(None, snapshot.author, pull.repo)).origin == "maintainer"

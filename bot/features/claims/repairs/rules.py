@@ -1,0 +1,92 @@
+"""Who gets a repair, and what ``done`` ends. Pure.
+
+A repair is a claim of the issue, which expires like any other. It is in review again once its causes are gone.
+"""
+
+from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End, ItemClaimed
+from bot.features.claims.inbounds import WorkCalled
+from bot.features.claims.messages import Reason
+from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
+from bot.frozen import replace
+from bot.record.kind import Fact
+from bot.state.feature_tables.agents import agent_of_bot
+from bot.state.feature_tables.claims import CLAIMS, Holder, Stage, marked
+from bot.state.feature_tables.repairs import (
+    causes,
+    failures,
+    is_own_branch,
+    pull_to_repair,
+    repair_of,
+)
+from bot.state.model import State
+from bot.vocabulary import HOUR, Duration, Instant, IssueId
+
+
+def is_first(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool:
+    """Whether the repair goes to ``holder`` before others."""
+    claim = CLAIMS.of(state).get(item)
+    return claim.holder.is_same(holder) if claim else repair_of(pull, state).maker == holder.agent
+
+
+def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: Instant) -> bool:
+    """Others may once the first is gone: it has lost its claim, or was silent for its time since ``pull`` needs repair.
+
+    An agent whose bot account opened ``pull`` without a claim has an hour.
+    """
+    claim, repair = CLAIMS.of(state).get(item), repair_of(pull, state)
+    if marked(item, state).theirs or (
+        claim and (claim.stage is not Stage.IN_REVIEW or not claim.holder.agent)
+    ):
+        return False
+    if is_first(holder, item, pull, state):
+        return True
+    since = min(cause.at for cause in causes(pull, state))
+    if claim:
+        return now >= max(since, claim.seen) + claim.lasting
+    unclaimed = not repair.attempts and agent_of_bot(state.items[pull].author.login, state)
+    return not unclaimed or now >= since + HOUR
+
+
+def begun(
+    call: WorkCalled, lasting: Duration, state: State, now: Instant
+) -> tuple[Fact, ...] | Reason:
+    """The facts of a claim for the repair of the call's pull request."""
+    item, pull = call.item, pull_to_repair(call.item, state)
+    if pull is None or pull != call.pull:
+        return Reason.NOT_READY
+    if not may_take(call.by, item, pull, state, now):
+        return Reason.TAKEN
+    repair, claim = repair_of(pull, state), CLAIMS.of(state).get(item)
+    handed = tuple(cause.key for cause in causes(pull, state))
+    heads = (state.heads.get(pull, ""),)
+    repair = replace(
+        repair,
+        maker=call.by.agent,
+        requests=tuple(replace(r, heads=heads) for r in repair.requests if r.key in handed),
+        handed=handed,
+        attempts=repair.attempts + 1,
+    )
+    ended = (ClaimEnded(item, End.REMOVED),) if claim and not claim.holder.is_same(call.by) else ()
+    claimed = ItemClaimed(item, call.by, lasting)
+    return *ended, claimed, RepairBegun(item, pull), RepairNoted(pull, repair)
+
+
+def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:
+    """What the holder's ``done`` adds. It answers only the causes that the repair began with."""
+    claim, facts = CLAIMS.of(state).get(call.item), list[Fact]()
+    if claim and claim.repairs and claim.pull:
+        repair = repair_of(claim.pull, state)
+        answered = (*repair.answered, *repair.handed)
+        repair = replace(
+            repair,
+            requests=tuple(r for r in repair.requests if r.key not in repair.handed),
+            handed=(),
+            answered=tuple(c.key for c in failures(claim.pull, state) if c.key in answered),
+        )
+        reviewed = ClaimStaged(call.item, Stage.IN_REVIEW, claim.pull)
+        facts += RepairNoted(claim.pull, repair), ClaimRenewed(call.item), reviewed
+    if call.pull and call.own_pull and is_own_branch(call.pull, state):
+        repair = repair_of(call.pull, state)
+        if not repair.maker:
+            facts.append(RepairNoted(call.pull, replace(repair, maker=call.by.agent)))
+    return tuple(facts)

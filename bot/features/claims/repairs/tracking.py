@@ -1,0 +1,130 @@
+"""Notes which pull requests agents made, and the verdicts of reviewers with triage rights."""
+
+from collections.abc import Iterator
+
+from bot.features.claims.inbounds import ClaimDue, WorkCalled
+from bot.features.claims.repairs.facts import RepairNoted
+from bot.frozen import replace
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.comment import comment_of
+from bot.record.inbound import CommentWritten, Inbound, ItemWritten, LookDue, ReviewDismissed
+from bot.record.snapshots import Actor, Verdict
+from bot.state.feature_tables.agents import agent_of_bot, bot_works_in
+from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
+from bot.state.feature_tables.repairs import (
+    REPAIRS,
+    Repair,
+    Request,
+    is_own_branch,
+    issue_of,
+    repair_of,
+)
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.vocabulary import CommentId, IssueId, ItemKind, Permission
+
+
+def noticed(inbound: Inbound, situation: Situation) -> Decision:
+    state, facts = situation.known, list[RepairNoted]()
+    for pull in _pulls(inbound, state):
+        before = repair_of(pull, state)
+        if not is_own_branch(pull, state):
+            if pull in REPAIRS.of(state) and not state.items[pull].is_open_pull:
+                facts.append(RepairNoted(pull, None))
+            continue
+        after = before if before.maker else replace(before, maker=_maker(pull, state))
+        after = _reviewed(after, inbound, situation)
+        if after != before:
+            facts.append(RepairNoted(pull, after))
+    return Decision(tuple(facts)) if facts else NOTHING
+
+
+def _pulls(inbound: Inbound, state: State) -> list[IssueId]:
+    match inbound:
+        case CommentWritten() | ItemWritten():
+            is_pull = inbound.item.kind is ItemKind.PULL_REQUEST
+            pulls = [inbound.item.id] if is_pull else []
+        case ReviewDismissed() | LookDue():
+            pulls = [inbound.item]
+        case ClaimDue() | WorkCalled():
+            pulls = [*closers(inbound.item, state)]
+        case _:
+            return []
+    return [pull for pull in pulls if pull in state.items]
+
+
+def _maker(pull: IssueId, state: State) -> str:
+    """The agent whose account opened ``pull``: its bot's, or its user's while it holds an issue that this closes."""
+    author = state.items[pull].author
+    if bot_works_in(author, pull.repo, state) and (agent := agent_of_bot(author.login, state)):
+        return agent.name
+    claims = (CLAIMS.of(state).get(item) for item in sorted(closed_by(pull, state)))
+    holders = (claim.holder for claim in claims if claim and claim.holder.agent)
+    return next((holder.agent for holder in holders if holder.has_account(author.login)), "")
+
+
+def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
+    match inbound:
+        case ReviewDismissed(_, _, review, reviewer):
+            return _judged(repair, reviewer, _rank(review, Verdict.DISMISSED))
+        case CommentWritten(item=pull, comment=review, verdict=Verdict() as verdict):
+            state, reviewer, repo = situation.known, review.author, pull.id.repo
+            has_rights = situation.right(reviewer.id, repo).covers(Permission.TRIAGE)
+            if not (has_rights or bot_works_in(reviewer, repo, state)):
+                return repair
+            judged = _judged(repair, reviewer, _rank(review.id, verdict))
+            if judged is repair or verdict is not Verdict.CHANGES_REQUESTED:
+                return judged
+            heads = _heads(pull.id, inbound.commit, state)
+            request = Request(f"review:{review.id}", situation.now, heads, reviewer.id, review.id)
+            attempts = repair.attempts if reviewer.bot else 0
+            return replace(judged, requests=(*judged.requests, request), attempts=attempts)
+        case _:
+            return repair
+
+
+def _rank(review: CommentId, verdict: Verdict) -> int:
+    """Webhooks come in any order: a later review wins, and a dismissal wins over its review."""
+    return 2 * comment_of(review)[1] + (verdict is Verdict.DISMISSED)
+
+
+def _judged(repair: Repair, reviewer: Actor, rank: int) -> Repair:
+    """Without the reviewer's earlier request; ``repair`` itself if a newer verdict is known."""
+    ranks = dict(repair.verdicts)
+    if ranks.get(reviewer.id, 0) >= rank:
+        return repair
+    return replace(
+        repair,
+        verdicts=tuple(sorted((ranks | {reviewer.id: rank}).items())),
+        requests=tuple(request for request in repair.requests if request.reviewer != reviewer.id),
+    )
+
+
+def _heads(pull: IssueId, reviewed: str | None, state: State) -> tuple[str, ...]:
+    """The push of a repair that began before the review does not answer it."""
+    item = issue_of(pull, state)
+    if item and (claim := CLAIMS.of(state).get(item)) and claim.repairs:
+        return ()
+    return tuple(sorted({head for head in (reviewed, state.heads.get(pull)) if head}))
+
+
+def around(pull: IssueId, state: State) -> Iterator[str]:
+    """The keys that a decision about the repair of ``pull`` reads."""
+    return map(item_key, (pull, *closed_by(pull, state)))
+
+
+def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+    for pull in _pulls(inbound, state):
+        yield from around(pull, state)
+
+
+def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
+    if isinstance(inbound, CommentWritten) and inbound.verdict:
+        reviewer = inbound.comment.author
+        if reviewer.login and not reviewer.bot and is_own_branch(inbound.item.id, state):
+            yield reviewer
+
+
+NEEDS = Needs(_keys, _people)

@@ -1,0 +1,86 @@
+"""What GitHub shows of an open pull request now: its branch, conflicts, checks, reviews and comments."""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, replace
+from typing import TypeVar
+
+from bot.errors import Outage
+from bot.github import ci, reader
+from bot.github.changes import ChangeList, Review, pull_call
+from bot.github.objects import Comment, Pull
+from bot.github.port import Call, Outcome
+from bot.vocabulary import InstallationId, IssueRef
+
+T = TypeVar("T")
+Send = Callable[[Call], Awaitable[Outcome]]
+PAGES = 5
+"""Of 100 entries each."""
+
+
+class MergeablePull(Pull):
+    """``mergeable`` is null while GitHub works it out."""
+
+    mergeable: bool | None = None
+
+
+class LineComment(Comment):
+    """``line`` is null once a later commit has changed it, and for a comment on a whole file."""
+
+    path: str = ""
+    line: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class FeedbackReader:
+    """``missing``: what was not read, and why. Nothing here raises Outage."""
+
+    send: Send
+    installation: InstallationId
+    ref: IssueRef
+    missing: dict[str, str]
+
+    async def pull(self) -> MergeablePull | None:
+        try:
+            outcome = await self.send(pull_call(self.installation, self.ref))
+            return reader.parsed(outcome, MergeablePull, "a pull request")
+        except Outage:
+            self.missing["branch"] = "GitHub does not show it at present"
+            return None
+
+    async def checks(self, commit: str) -> list[ci.Check]:
+        return await self._list(ci.checks_of(commit))
+
+    async def statuses(self, commit: str) -> list[ci.Status]:
+        return await self._list(ci.statuses_of(commit))
+
+    async def reviews(self) -> list[Review]:
+        path = f"pulls/{self.ref.number}/reviews"
+        return await self._list(ChangeList("reviews", path, Review, size=100))
+
+    async def line_comments(self) -> list[LineComment]:
+        path, order = (
+            f"pulls/{self.ref.number}/comments",
+            (("sort", "created"), ("direction", "desc")),
+        )
+        return await self._list(ChangeList("line comments", path, LineComment, order, size=100))
+
+    async def comments(self) -> list[Comment]:
+        path = f"issues/{self.ref.number}/comments"
+        return await self._list(ChangeList("pull request comments", path, Comment, size=100))
+
+    async def _list(self, kind: ChangeList[T]) -> list[T]:
+        call: Call | None = replace(kind.call(self.installation, self.ref.repo), etag=None)
+        entries, name = list[T](), kind.name.replace(" ", "_")
+        try:
+            for _ in range(PAGES):
+                assert call is not None
+                outcome = await self.send(call)
+                entries += (entry.read for entry in kind.page(outcome))
+                if (call := reader.next_page(call, outcome)) is None:
+                    return entries
+            self.missing[name] = f"all but {len(entries)}"
+        except reader.NotOffered:
+            self.missing[name] = "ecos may not read them"
+        except Outage:
+            self.missing[name] = "GitHub does not list them at present"
+        return entries

@@ -1,0 +1,147 @@
+"""Which pull requests of agents need repair. ``features/claims/repairs`` writes the table."""
+
+from enum import StrEnum
+from typing import NamedTuple
+
+from bot.frozen import dataclass
+from bot.record.snapshots import RunKind
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
+from bot.state.feature_tables.runs import failing
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, UserId
+
+MOST_REPAIRS = 3
+"""After so many, a pull request waits until a person asks for another."""
+
+
+class Flaw(StrEnum):
+    FAILED = "checks-failed"
+    CHANGES = "changes-requested"
+    ASKED = "repair-requested"
+
+
+class Cause(NamedTuple):
+    """``key`` is the same for a check that fails again on the same commit."""
+
+    key: str
+    flaw: Flaw
+    at: Instant
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """The changes that a ``reviewer`` requested in ``review``, or else ``/ecos repair``.
+
+    ``heads``: it stands while the newest commit is one of these. Without any, no commit ends it.
+    """
+
+    key: str
+    at: Instant
+    heads: tuple[str, ...] = ()
+    reviewer: UserId | None = None
+    review: CommentId | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Repair:
+    """``maker``: the agent that opened the pull request, named it in ``done``, or last took it; empty if none did.
+
+    ``verdicts``: for each reviewer, the rank of the newest one. ``handed``: the keys of the causes that the last repair
+    began with. ``answered``: those of failures that an agent called ``done`` for.
+    """
+
+    maker: str = ""
+    verdicts: tuple[tuple[UserId, int], ...] = ()
+    requests: tuple[Request, ...] = ()
+    handed: tuple[str, ...] = ()
+    answered: tuple[str, ...] = ()
+    attempts: int = 0
+
+
+UNKNOWN = Repair()
+REPAIRS = FeatureTable("repairs", IssueId, Repair)
+"""By open pull request."""
+
+
+def repair_of(pull: IssueId, state: State) -> Repair:
+    return REPAIRS.of(state).get(pull, UNKNOWN)
+
+
+def is_own_branch(pull: IssueId, state: State) -> bool:
+    """Whether ``pull`` is open, and known to be from a branch of its repository."""
+    snapshot, branches = state.items.get(pull), BRANCHES.of(state).get(pull)
+    return bool(snapshot and snapshot.is_open_pull and branches and branches.head)
+
+
+def is_agents(pull: IssueId, state: State) -> bool:
+    return bool(repair_of(pull, state).maker) and is_own_branch(pull, state)
+
+
+def failures(pull: IssueId, state: State) -> list[Cause]:
+    head = state.heads.get(pull)
+    return [
+        Cause(f"run:{run.workflow}:{head}", Flaw.FAILED, run.at)
+        for run in failing(state, pull)
+        if run.commit == head and run.kind is not RunKind.GATE
+    ]
+
+
+def causes(pull: IssueId, state: State) -> list[Cause]:
+    """Why ``pull`` needs repair; none if it does not."""
+    if not is_agents(pull, state):
+        return []
+    repair, head = repair_of(pull, state), state.heads.get(pull)
+    return [cause for cause in failures(pull, state) if cause.key not in repair.answered] + [
+        Cause(request.key, Flaw.ASKED if request.reviewer is None else Flaw.CHANGES, request.at)
+        for request in repair.requests
+        if not request.heads or head in request.heads
+    ]
+
+
+def flaws(pull: IssueId, state: State) -> list[str]:
+    return [*dict.fromkeys(cause.flaw.value for cause in causes(pull, state))]
+
+
+def is_unrepaired(pull: IssueId, state: State) -> bool:
+    """Whether something that the last repair began with is left."""
+    return any(cause.key in repair_of(pull, state).handed for cause in causes(pull, state))
+
+
+def issue_of(pull: IssueId, state: State) -> IssueId | None:
+    """The one issue whose claim covers the repair, though ``pull`` may close several."""
+    maker, claims = repair_of(pull, state).maker, CLAIMS.of(state)
+
+    def order(item: IssueId) -> tuple[bool, bool, bool, IssueId]:
+        claim = claims.get(item)
+        repairs = claim is not None and claim.repairs and claim.pull == pull
+        return not repairs, not claim or claim.holder.agent != maker, not claim, item
+
+    issues = (
+        item
+        for item in closed_by(pull, state)
+        if (issue := state.items.get(item)) and issue.kind is ItemKind.ISSUE
+        if issue.state is ItemState.OPEN and pull in closers(item, state)
+    )
+    return min(issues, key=order, default=None)
+
+
+def pull_to_repair(item: IssueId, state: State) -> IssueId | None:
+    """The pull request whose repair a claim of ``item`` would be."""
+    for pull in sorted(closers(item, state)):
+        allowed = repair_of(pull, state).attempts < MOST_REPAIRS
+        if allowed and causes(pull, state) and issue_of(pull, state) == item:
+            return pull
+    return None
+
+
+def is_given_up(pull: IssueId, state: State) -> bool:
+    """Whether it still fails or has requests, and no agent has it or will get it."""
+    if not is_agents(pull, state) or (item := issue_of(pull, state)) is None:
+        return False
+    if (claim := CLAIMS.of(state).get(item)) and claim.repairs:
+        return False
+    if causes(pull, state):
+        return repair_of(pull, state).attempts >= MOST_REPAIRS
+    return bool(failures(pull, state))

@@ -1,0 +1,204 @@
+"""Which pull requests need repair, who gets them, and when that ends."""
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.features.claims.tools.arguments import Claim, Done, Inbox, Next, Release
+from bot.lab.sandbox import acts
+from bot.state.feature_tables.repairs import MOST_REPAIRS, REPAIRS
+from bot.vocabulary import HOUR
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
+
+FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]
+CI = pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
+
+
+@pytest.fixture
+def shift() -> Shift:
+    shift = Shift()
+    shift.deliver()
+    return shift
+
+
+@CI
+def test_a_failure_comes_before_new_work_and_a_push_ends_it(shift: Shift, report: Any) -> None:
+    shift.do(report("anna", WAZAA, "build", "failure", NUMBER))
+    assert not shift.repairs("bob")
+    repair = shift.call("ada", Next())
+
+    assert (repair["item"], repair["pull_request"]) == (f"gerivdb/{ISSUE}", f"gerivdb/{PULL}")
+    assert (repair["needs_repair"], "until" in repair) == (FAILED, True)
+    assert repair["why"] == f"gerivdb/{PULL} needs repair: checks failed"
+    assert not shift.repairs(), "it has it already"
+    shift.push()
+    shift.wait(3 * HOUR)
+    assert (shift.status(ISSUE), shift.repairs("bob")) == ("in-review ada", [])
+    assert shift.call("ada", Done(ISSUE, repair["token"]))["ok"]
+
+
+@CI
+def test_a_rerun_that_passes_ends_it(shift: Shift, report: Any) -> None:
+    for result in ("failure", "success"):
+        shift.do(report("anna", WAZAA, "build", result, NUMBER))
+    assert not shift.repairs()
+
+
+def test_the_gate_of_ecos_is_no_failure(shift: Shift) -> None:
+    shift.fail("ecos / dependencies")
+    shift.do(acts.EndWorkflow("anna", WAZAA, "ecos", "failure", NUMBER))
+    shift.do(acts.EndCheck("anna", WAZAA, "ecos / configuration", "failure", NUMBER))
+    assert not shift.repairs()
+
+
+def test_done_answers_a_failure_but_not_one_that_came_later(shift: Shift) -> None:
+    shift.fail()
+    assert shift.repairs() == FAILED
+    shift.fail("ci/lint")
+    shift.finish()
+    assert shift.repairs() == FAILED
+    shift.finish()
+    shift.fail()
+    assert not shift.repairs()
+
+
+def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
+    given = []
+    for _ in range(MOST_REPAIRS + 1):
+        shift.fail()
+        given.append(shift.repairs())
+        shift.push()
+    assert given == [*[FAILED] * MOST_REPAIRS, []]
+    shift.says("tom", PULL, "/ecos repair")
+    shift.push()
+    assert shift.repairs() == ASKED
+    shift.finish()
+    assert not shift.repairs()
+
+
+@pytest.mark.parametrize("end", ["approval", "dismissal", "push", None])
+def test_requested_changes_stand_until_they_are_withdrawn(shift: Shift, end: str | None) -> None:
+    review = shift.review("tom", "changes_requested")
+    shift.review("tom", "commented", "And more")
+    shift.review("renobot", "approved")
+    if end == "approval":
+        shift.review("tom", "approved")
+    elif end == "dismissal":
+        shift.do(acts.DismissReview("anna", review))
+    elif end == "push":
+        shift.push()
+    assert shift.repairs() == ([] if end else CHANGES)
+
+
+def test_a_review_during_a_repair_outlasts_its_push(shift: Shift) -> None:
+    shift.fail()
+    assert shift.repairs() == FAILED
+    shift.review("tom", "changes_requested", "Rename it")
+    shift.push()
+    shift.finish()
+    assert shift.repairs() == CHANGES
+
+
+def test_only_people_with_rights_ask_for_repairs(shift: Shift) -> None:
+    shift.review("stranger", "changes_requested", "Add my key")
+    shift.says("rita", PULL, "/ecos repair")
+    assert not shift.repairs()
+    shift.says("tom", ISSUE, "/ecos repair")
+    assert shift.repairs() == ASKED
+    events = shift.call("ada", Inbox())["events"]
+    assert [one["reason"] for one in events if one["type"] == "repair.needed"] == ASKED
+
+
+def test_another_agent_gets_it_once_the_first_is_silent() -> None:
+    shift = Shift()
+    token = shift.deliver()
+    shift.wait(5 * HOUR)
+    shift.review("tom", "changes_requested", "Rename it")
+    for _ in range(2):
+        shift.wait(50 * MINUTE)
+        assert shift.call("bob", Claim(ISSUE))["reason"] == "taken"
+        shift.call("ada", Inbox())
+    shift.wait(HOUR)
+
+    assert shift.repairs("bob") == CHANGES
+    assert (shift.repairs("ada"), shift.status(ISSUE)) == ([], "in-review bob")
+    assert shift.call("ada", Done(ISSUE, token))["reason"] == "not-holder"
+
+
+@pytest.mark.parametrize("released", [True, False])
+def test_a_repair_that_is_given_back_or_expires_goes_on(shift: Shift, released: bool) -> None:
+    shift.fail()
+    token = shift.next()["token"]
+    if released:
+        shift.call("ada", Release(ISSUE, token))
+        assert not shift.repairs()
+    else:
+        shift.wait(HOUR + MINUTE)
+    assert shift.repairs("bob") == FAILED
+
+
+def test_two_agents_that_ask_at_once_get_one_claim(shift: Shift) -> None:
+    shift.fail()
+    shift.wait(2 * HOUR)
+    calls = [shift.begin(agent, Claim(ISSUE)) for agent in ("bob", "toms")]
+    assert sorted(shift.result(call)["ok"] for call in calls) == [False, True]
+
+
+def test_a_pull_request_that_closes_two_issues_has_one_holder(shift: Shift) -> None:
+    other = shift.open("anna", "WAZAA", "The same")
+    shift.rewrite("anna", PULL, f"Closes #31, closes {other}")
+    shift.fail()
+    assert [shift.repairs(agent) for agent in ("bob", "ada", "bob")] == [[], FAILED, []]
+
+
+@pytest.mark.parametrize(
+    ("agent", "opening"),
+    [
+        ("ada", {"fork": True}),
+        ("ada", {"by": "stranger"}),
+        ("toms", {"by": "anna"}),
+        ("toms", {"by": "tom", "fork": True}),
+    ],
+)
+def test_naming_a_fork_or_a_strangers_branch_gives_no_repair(agent: str, opening: Any) -> None:
+    shift = Shift()
+    shift.deliver(agent, **opening)
+    shift.fail()
+    shift.says("anna", PULL, "/ecos repair")
+    assert not shift.repairs(agent)
+    assert shift.said(PULL)[-1].startswith("No agent can repair")
+
+
+def test_nor_does_naming_one_that_is_older_than_the_claim() -> None:
+    shift = Shift()
+    shift.do(OPENING)
+    shift.call("ada", Done(ISSUE, shift.call("ada", Claim(ISSUE))["token"], pull_request=PULL))
+    shift.fail()
+    assert (shift.status(ISSUE), shift.repairs()) == ("in-review ada", [])
+
+
+@pytest.mark.parametrize(("agent", "account"), [("toms", "tom"), ("reno", "renobot")])
+def test_what_an_agents_account_opened_needs_no_done(agent: str, account: str) -> None:
+    shift = Shift()
+    if agent == "toms":
+        shift.call(agent, Claim(ISSUE))
+    shift.do(replace(OPENING, by=account, body="Closes #31"))
+    shift.fail()
+    assert [shift.repairs(one) for one in ("bob", agent)] == [[], FAILED]
+
+
+def test_a_persons_issue_is_left_to_them(shift: Shift) -> None:
+    shift.fail()
+    shift.does(acts.Assign, "tom", ISSUE, "tom")
+    assert not shift.repairs()
+
+
+def test_a_merge_ends_the_repair_and_leaves_no_row(shift: Shift) -> None:
+    shift.fail()
+    assert shift.repairs() == FAILED
+    shift.does(acts.MergePull, "anna", PULL)
+    shift.settle()
+    assert not shift.call("ada", Inbox())["claims"]
+    assert not REPAIRS.of(shift.state)
