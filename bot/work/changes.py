@@ -1,6 +1,7 @@
 """Finds the items whose status or rank a state change may affect, without recomputing them all."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any
 
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
@@ -12,10 +13,12 @@ from bot.state.feature_tables.holds import HOLDS
 from bot.state.feature_tables.plans import DIGESTS, ENTRIES, TRACKED
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
+from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 
-_SPREADING, _OWN = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES), (CLAIMS, LAPSES, *HOLDS)
+_SPREADING = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES)
+_OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, *HOLDS)
 TABLES = (*_SPREADING, *_OWN)
 
 

@@ -6,7 +6,6 @@
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from enum import StrEnum
 from functools import cache
-from itertools import islice
 from operator import attrgetter
 
 from bot.frozen import dataclass
@@ -28,8 +27,6 @@ from bot.work.graph import Graph, own_proofs, reached
 
 OUTSIDER_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
-MOST_READ = 200
-"""The most dependencies of one item that a decision reads. It treats the rest as not done."""
 
 
 class Status(StrEnum):
@@ -478,31 +475,3 @@ def for_readers(state: State, where: RepoId | None, now: Instant | None = None) 
     if where is None:
         return Work(state, state.repositories.__contains__, now)
     return Work(state, cache(lambda repo: may_know(state, repo, where)), now)
-
-
-def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
-    """The items that a decision must read to know the status of ``item``; of many open parts, only the first."""
-    work = for_readers(state, None)
-    for one in (item, *work.ancestors(item)):
-        yield one
-        yield from work.near(one).named_by
-        for named in islice(work.needs(one), MOST_READ):
-            for target in (named, *reached(named, lambda at: work.near(at).originals)):
-                yield from (target, *work.ancestors(target), *work.near(target).named_by)
-        yield from reached(one, lambda at: work.near(at).originals)
-    near = work.near(item)
-    yield from (*near.closed_by, *(one.source for one in near.unconfirmed[:MOST_READ]))
-    unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
-    for one in islice(unfinished, MOST_READ):
-        yield from (one, *reached(one, lambda at: work.near(at).originals))
-
-
-def merge_grounds(pull: IssueId, state: State) -> Iterator[IssueId]:
-    """Like :func:`grounds`, for :meth:`Work.to_merge`."""
-    links = (one for one in state.links_of.get(pull, ()) if one.relation is Relation.CLOSES)
-    own = (
-        one.target for one in state.links_of.get(pull, ()) if one.relation is Relation.DEPENDS_ON
-    )
-    yield from islice(own, MOST_READ)
-    for item in (pull, *islice((one.target for one in links if one.source == pull), MOST_READ)):
-        yield from grounds(item, state)

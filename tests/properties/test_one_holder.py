@@ -199,8 +199,9 @@ class HoldingPlay(Play):
 def shown(issue: Issue) -> tuple[str, list[str], list[str]]:
     """Its holder, assignees and labels."""
     claimant = issue.claim.holder if issue.claim else ""
+    holder = "" if issue.asked else issue.holder  # `ready` does not list what is on hold
     return (
-        (issue.holder or ("stuck" if issue.lapses >= 3 else "")) if issue.open else "closed",
+        (holder or ("stuck" if issue.lapses >= 3 else "")) if issue.open else "closed",
         [*issue.assignees],
         ["claimed"] if issue.labelled or claimant in AGENTS else [],
     )

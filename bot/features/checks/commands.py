@@ -21,7 +21,7 @@ from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
-from bot.work.status import merge_grounds
+from bot.work.grounds import merge_grounds
 
 RIGHT = Permission.WRITE
 """The right to waive: the same that GitHub requires to merge."""

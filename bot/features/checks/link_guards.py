@@ -21,7 +21,8 @@ from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 from bot.work.graph import own_proofs, reached
-from bot.work.status import Work, for_readers, merge_grounds
+from bot.work.grounds import merge_grounds
+from bot.work.status import Work, for_readers
 
 WAIVING = Permission.WRITE
 """The right that ``/ecos waive`` needs."""

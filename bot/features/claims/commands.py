@@ -33,7 +33,8 @@ from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.skills import label_digest
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
-from bot.work.status import for_readers, grounds
+from bot.work.grounds import grounds
+from bot.work.status import for_readers
 
 
 @dataclass(frozen=True, slots=True)

@@ -42,8 +42,9 @@ class Placement:
 class WorkCalled(FeatureInbound):
     """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``.
 
-    ``pull``: the pull request with which it is done. ``waits``: it is released because it cannot go on yet.
-    ``posted``: its note may be shown on GitHub.
+    ``pull``: the pull request with which it is done, or that a claim is to repair. ``own_pull``: the caller may have
+    opened it.
+    ``waits``: it is released because it cannot go on yet. ``posted``: its note may be shown on GitHub.
     """
 
     item: IssueId
@@ -54,6 +55,7 @@ class WorkCalled(FeatureInbound):
     text: TextId | None = None
     title: TextId | None = None
     pull: IssueId | None = None
+    own_pull: bool = False
     placement: Placement | None = None
     waits: bool = False
     posted: bool = False

@@ -27,7 +27,8 @@ from bot.state.model import State
 from bot.state.visibility import may_link
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.graph import reached
-from bot.work.status import Work, grounds
+from bot.work.grounds import grounds
+from bot.work.status import Work
 
 MOST_READ = 500
 """The most items that a decision reads to find a cycle. The tool has looked at all of them just before."""

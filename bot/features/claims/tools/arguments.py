@@ -98,6 +98,13 @@ class ContextEntry(TypedDict, total=False):
     cut: bool
 
 
+class QuestionEntry(ContextEntry, total=False):
+    """``kind``: question, not-planned, answer or released."""
+
+    kind: str
+    origin: str
+
+
 class ContextReport(ItemRow, total=False):
     """``cut``: the text was shortened. ``left_out``: how many entries of each list, or why."""
 
@@ -106,6 +113,7 @@ class ContextReport(ItemRow, total=False):
     state: str
     text: str | None
     cut: bool
+    questions: list[QuestionEntry]
     plan: list[ContextEntry]
     blockers: list[ContextEntry]
     pull_requests: list[ContextEntry]

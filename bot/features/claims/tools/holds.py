@@ -95,12 +95,7 @@ class HoldTools:
                 words = TEXTS[Language.ENGLISH].cycle(
                     item=caller.name(item), blocker=caller.name(blocker)
                 )
-                return {
-                    "ok": False,
-                    "reason": "cycle",
-                    "message": str(words),
-                    **caller.status(item),
-                }
+                return success(str(words), caller.status(item)) | {"ok": False, "reason": "cycle"}
             case _:
                 raise UserMistake("nothing was done: the blocker was just deleted or hidden")
 

@@ -1,0 +1,40 @@
+"""The items that a decision must read to know the status of one."""
+
+from collections.abc import Iterator
+from itertools import islice
+
+from bot.state.model import State
+from bot.vocabulary import IssueId, Relation
+from bot.work.graph import reached
+from bot.work.status import for_readers
+
+MOST_READ = 200
+"""The most dependencies of one item that a decision reads. It treats the rest as not done."""
+
+
+def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
+    """The items that a decision must read to know the status of ``item``; of many open parts, only the first."""
+    work = for_readers(state, None)
+    for one in (item, *work.ancestors(item)):
+        yield one
+        yield from work.near(one).named_by
+        for named in islice(work.needs(one), MOST_READ):
+            for target in (named, *reached(named, lambda at: work.near(at).originals)):
+                yield from (target, *work.ancestors(target), *work.near(target).named_by)
+        yield from reached(one, lambda at: work.near(at).originals)
+    near = work.near(item)
+    yield from (*near.closed_by, *(one.source for one in near.unconfirmed[:MOST_READ]))
+    unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
+    for one in islice(unfinished, MOST_READ):
+        yield from (one, *reached(one, lambda at: work.near(at).originals))
+
+
+def merge_grounds(pull: IssueId, state: State) -> Iterator[IssueId]:
+    """Like :func:`grounds`, for :meth:`Work.to_merge`."""
+    links = (one for one in state.links_of.get(pull, ()) if one.relation is Relation.CLOSES)
+    own = (
+        one.target for one in state.links_of.get(pull, ()) if one.relation is Relation.DEPENDS_ON
+    )
+    yield from islice(own, MOST_READ)
+    for item in (pull, *islice((one.target for one in links if one.source == pull), MOST_READ)):
+        yield from grounds(item, state)
