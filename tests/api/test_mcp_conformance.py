@@ -77,7 +77,7 @@ async def test_the_scenarios_pass(tmp_path: Path, path: dict[str, str], revision
             folder = str(tmp_path / scenario)
             await Served(await begin(path, *options, "-o", folder, command=suite), "").ends()
 
-    failed = {}
+    failed: dict[str, str | None] = {}
     for scenario in SCENARIOS[revision]:
         (report,) = (tmp_path / scenario).rglob("checks.json")
         checks = json.loads(report.read_text("utf-8"))

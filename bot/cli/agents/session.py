@@ -112,8 +112,8 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     return answer(request, show_text)
 
 
-def call(environment: Mapping[str, str], tool: Tool[Any, JsonObject], **given: Any) -> JsonObject:
-    return remote.request(environment, tool, arguments(tool.params, given))
+def call(environment: Mapping[str, str], tool: Tool[Any, Any], **given: Any) -> JsonObject:
+    return dict(remote.request(environment, tool, arguments(tool.params, given)))
 
 
 def accepted(result: JsonObject) -> JsonObject:

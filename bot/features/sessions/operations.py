@@ -34,7 +34,7 @@ JOIN = Tool(
 NOTE = Tool(
     "session.note",
     types.SessionNote,
-    types.SessionOutcome,
+    types.SessionNoted,
     lambda bot: _tools(bot).note,
     local=True,
     title="Write in a session",

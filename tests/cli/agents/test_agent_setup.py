@@ -103,7 +103,7 @@ def test_the_file_and_the_form_that_a_project_has_are_used(
 
 
 def test_the_settings_of_cline_are_printed(capfd: pytest.CaptureFixture[str]) -> None:
-    assert (run("cline"), files().keys()) == (0, {AGENTS})
+    assert (run("cline"), [*files()]) == (0, [AGENTS])
     said = capfd.readouterr().out
     server = json.loads(said[said.index("{") :])["mcpServers"]["ecos"]
     assert (server["command"], server["env"]["ECOS_TOKEN"]) == ("ecos-bot", "${env:ECOS_TOKEN}")

@@ -79,11 +79,12 @@ class SessionHead(TypedDict, total=False):
 
 
 class SessionOutcome(SessionHead, total=False):
-    """``id``: of a new note."""
-
     ok: bool
     message: str
     warnings: list[str]
+
+
+class SessionNoted(SessionOutcome, total=False):
     id: str
 
 

@@ -79,7 +79,7 @@ class SessionTools:
         message = f"You joined session {call.session} of {caller.name(call.item)}."
         return await self._shown(caller, call.session, {"message": message}, asked.size)
 
-    async def note(self, caller: Caller, asked: tools.SessionNote) -> tools.SessionOutcome:
+    async def note(self, caller: Caller, asked: tools.SessionNote) -> tools.SessionNoted:
         name, session = await self._current(caller, asked.session)
         call, by = _call(caller, name, SessionVerb.NOTE), str(caller.holder)
         kind, words = NoteKind(asked.kind), checked("note", asked.text)
@@ -98,7 +98,7 @@ class SessionTools:
             note = await self._sessions.note(name, by, kind, words)
         self._sessions.saw(name, by)
         message = f"Noted as {note.id} in session {name} of {caller.name(session.item)}.{before}"
-        return self._done(caller, name, message) | {"id": note.id}
+        return {**self._done(caller, name, message), "id": note.id}
 
     async def show(self, caller: Caller, asked: tools.SessionShow) -> tools.SessionReport:
         name, session = await self._current(caller, asked.session)
