@@ -50,7 +50,13 @@ async def serving(run: Run) -> AsyncIterator[tuple[str, str]]:
     log = Solo(history, ReplicaId("replica-1"), wall_clock)
     await log.claim()
     tokens = Tokens(history, log, Group())
-    mcp = McpEndpoint(TOOLS, run, tokens, Operator("t", lambda _: pytest.fail("no operator")), McpSettings(deadline=DAY))
+    mcp = McpEndpoint(
+        TOOLS,
+        run,
+        tokens,
+        Operator("t", lambda _: pytest.fail("no operator")),
+        McpSettings(deadline=DAY),
+    )
     rpc = Endpoint(TOOLS.values(), run, lambda _: Grant("a", agent=True), tokens.group)
     routes = [Route("/mcp", mcp), Route("/rpc", rpc.answer, methods=["POST"])]
     with listen("127.0.0.1", 0) as listening:
