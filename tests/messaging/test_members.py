@@ -87,7 +87,7 @@ async def test_a_token_counts_at_all_members_that_reach_a_majority(
         async with http_client(address(group, "c")) as web:
             for answer in (
                 await web.get("events"),
-                await web.post("mcp"),
+                await web.post("mcp", json=ready | {"method": "tools/list"}),
                 await web.post("rpc", json=ready),
             ):
                 assert (answer.status_code, answer.headers["retry-after"]) == (503, "1")
