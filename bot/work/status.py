@@ -6,7 +6,6 @@
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from enum import StrEnum
 from functools import cache
-from itertools import islice
 from operator import attrgetter
 
 from bot.frozen import dataclass
@@ -16,6 +15,7 @@ from bot.state import repo_settings
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.branches import has_change_of, is_on_side_branch
 from bot.state.feature_tables.claims import Stage, Taken, marked, taken
+from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.plans import DIGESTS
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
@@ -27,8 +27,6 @@ from bot.work.graph import Graph, own_proofs, reached
 
 OUTSIDER_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
-MOST_READ = 200
-"""The most dependencies of one item that a decision reads. It treats the rest as not done."""
 
 
 class Status(StrEnum):
@@ -51,6 +49,9 @@ class Why(StrEnum):
     UNMERGED = "unmerged"
     REPLACED = "replaced"
     """Closed as a duplicate."""
+    QUESTION = "question"
+    DROP_PROPOSED = "drop-proposed"
+    GIVEN_BACK = "given-back"
     LABEL = "label"
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
@@ -74,6 +75,9 @@ STATUS_OF = {
     Why.NOT_PLANNED: Status.DROPPED,
     Why.UNMERGED: Status.DROPPED,
     Why.REPLACED: Status.DROPPED,
+    Why.QUESTION: Status.ON_HOLD,
+    Why.DROP_PROPOSED: Status.ON_HOLD,
+    Why.GIVEN_BACK: Status.ON_HOLD,
     Why.LABEL: Status.ON_HOLD,
     Why.DUPLICATE: Status.ON_HOLD,
     Why.PARENT_DROPPED: Status.ON_HOLD,
@@ -95,7 +99,7 @@ STATUS_OF = {
 class Reason:
     """``items``: the blockers, parts, pull request, parent or original in question. ``through``: the parent that has
     the dependency, if it is inherited. ``taken``: who works on the item. ``label``: as the configuration spells it.
-    ``plan``: the issue whose entry states the dependency.
+    ``plan``: the issue whose entry states the dependency. ``asker``: whose question is open.
     """
 
     why: Why
@@ -104,6 +108,7 @@ class Reason:
     taken: Taken | None = None
     label: str = ""
     plan: IssueId | None = None
+    asker: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -203,6 +208,11 @@ class Work(Graph):
             yield from self._under_way(item)
 
     def _on_hold(self, item: IssueId) -> Iterator[Reason]:
+        if question := open_question(item, self.state):
+            why = Why.DROP_PROPOSED if question.not_planned else Why.QUESTION
+            yield Reason(why, asker=str(question.by))
+        if excess_releases(item, self.state):
+            yield Reason(Why.GIVEN_BACK)
         yield from (Reason(Why.LABEL, label=one) for one in self._hold_labels(item))
         originals = sorted(self.near(item).originals)
         if standing := tuple(one for one in originals if self._outlives(one, item)):
@@ -465,31 +475,3 @@ def for_readers(state: State, where: RepoId | None, now: Instant | None = None) 
     if where is None:
         return Work(state, state.repositories.__contains__, now)
     return Work(state, cache(lambda repo: may_know(state, repo, where)), now)
-
-
-def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
-    """The items that a decision must read to know the status of ``item``; of many open parts, only the first."""
-    work = for_readers(state, None)
-    for one in (item, *work.ancestors(item)):
-        yield one
-        yield from work.near(one).named_by
-        for named in islice(work.needs(one), MOST_READ):
-            for target in (named, *reached(named, lambda at: work.near(at).originals)):
-                yield from (target, *work.ancestors(target), *work.near(target).named_by)
-        yield from reached(one, lambda at: work.near(at).originals)
-    near = work.near(item)
-    yield from (*near.closed_by, *(one.source for one in near.unconfirmed[:MOST_READ]))
-    unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
-    for one in islice(unfinished, MOST_READ):
-        yield from (one, *reached(one, lambda at: work.near(at).originals))
-
-
-def merge_grounds(pull: IssueId, state: State) -> Iterator[IssueId]:
-    """Like :func:`grounds`, for :meth:`Work.to_merge`."""
-    links = (one for one in state.links_of.get(pull, ()) if one.relation is Relation.CLOSES)
-    own = (
-        one.target for one in state.links_of.get(pull, ()) if one.relation is Relation.DEPENDS_ON
-    )
-    yield from islice(own, MOST_READ)
-    for item in (pull, *islice((one.target for one in links if one.source == pull), MOST_READ)):
-        yield from grounds(item, state)

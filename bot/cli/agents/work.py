@@ -182,9 +182,10 @@ def _context(result: Result) -> Iterator[str]:
 
 
 def _entry(one: Result) -> Iterator[str]:
+    kind = None if "session" in one else one.get("kind")
     approval = f"approved by {one['approved_by']}" if "approved_by" in one else None
     writer = (one.get("by"), one.get("origin"), approval)
-    about = ", ".join(filter(None, (one.get("state"), *writer, minute(one.get("at", "")))))
+    about = ", ".join(filter(None, (kind or one.get("state"), *writer, minute(one.get("at", "")))))
     if "session" in one:
         yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
     else:
@@ -238,7 +239,16 @@ LINES: dict[Operation[Any, Any], Callable[[Result], Iterator[str]]] = {
     claims.CONTEXT: _context,
     claims.INBOX: _inbox,
     **dict.fromkeys(
-        (claims.NEXT, claims.CLAIM, claims.NOTE, claims.DISCOVERED, claims.RELEASE, claims.DONE),
+        (
+            claims.NEXT,
+            claims.CLAIM,
+            claims.NOTE,
+            claims.DISCOVERED,
+            claims.RELEASE,
+            claims.DONE,
+            claims.BLOCK,
+            claims.ASK,
+        ),
         _text_lines,
     ),
 }

@@ -1,6 +1,6 @@
 """The arguments and results of the tools for claims, and of ``ecos agent``."""
 
-from typing import Annotated, TypedDict
+from typing import Annotated, Literal, TypedDict
 
 from msgspec import Meta, Struct
 
@@ -110,6 +110,13 @@ class ContextEntry(TypedDict, total=False):
     cut: bool
 
 
+class QuestionEntry(ContextEntry, total=False):
+    """``kind``: question, not-planned, answer or released."""
+
+    kind: str
+    origin: str
+
+
 class ContextReport(ItemRow, total=False):
     """``cut``: the text was shortened. ``left_out``: how many entries of each list, or why."""
 
@@ -118,6 +125,7 @@ class ContextReport(ItemRow, total=False):
     state: str
     text: str | None
     cut: bool
+    questions: list[QuestionEntry]
     plan: list[ContextEntry]
     blockers: list[ContextEntry]
     pull_requests: list[ContextEntry]
@@ -147,6 +155,32 @@ class Discovered(Arguments, frozen=True):
         None
     )
     token: Token | None = None
+    relation: Annotated[
+        Literal["part", "blocker", "related"] | None,
+        Option(
+            "What it is to that issue. It joins its plan.", choices=("part", "blocker", "related")
+        ),
+    ] = None
+    repository: Annotated[
+        Annotated[str, Meta(max_length=200)] | None, Option("File it in this one.", "REPO")
+    ] = None
+
+
+class Block(Arguments, frozen=True):
+    """Give your issue back until the blocker is done."""
+
+    item: Item
+    blocker: Item
+    token: Token | None = None
+    note: NoteText = ""
+
+
+class Ask(Arguments, frozen=True):
+    """Post a question on your issue, and give it back until a person answers."""
+
+    item: Item
+    question: Annotated[str, Option(stdin=True)]
+    token: Token | None = None
 
 
 class Release(Arguments, frozen=True):
@@ -158,12 +192,13 @@ class Release(Arguments, frozen=True):
 
 
 class Done(Arguments, frozen=True):
-    """Close the issue that you hold. Name your pull request, if you have one: then it waits for the merge."""
+    """Close the issue that you hold. Name your pull request, to wait for its merge; else the note is posted."""
 
     item: Item
     token: Token | None = None
     note: NoteText = ""
     pull_request: Annotated[Item | None, Option("The one that does the work.", "ITEM")] = None
+    not_planned: Annotated[bool, Option("Propose to drop it; the note says why.")] = False
 
 
 class Inbox(Arguments, frozen=True):

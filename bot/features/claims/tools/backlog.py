@@ -5,12 +5,14 @@ from collections import Counter, deque
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from heapq import nsmallest
+from itertools import chain
 from operator import itemgetter
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.barriers import Barrier, Barriers
-from bot.features.claims.facts import ClaimEnded, End
+from bot.features.claims.facts import ClaimEnded
+from bot.features.claims.repairs.offering import repairable, repairs_for, why_repair
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
@@ -18,12 +20,13 @@ from bot.features.claims.tools.screening import Screening, explained
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
+from bot.state.feature_tables.holds import answered_for
 from bot.state.model import State
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import Board
 from bot.work.changes import touched
-from bot.work.order import Ranked, Selection, Sorted
+from bot.work.order import Ranked, Ranker, Selection, Sorted
 from bot.work.status import TAKEN, Status, Work
 
 KEPT = 64
@@ -66,16 +69,25 @@ class Backlog:
         wanted: Selection,
         tried: Collection[IssueId] = (),
     ) -> Ranked | None:
-        """The first that is ready and that nobody is asking for: offers to the caller first, those to others last."""
+        """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
         state, name = caller.state, str(caller.holder)
         skipped, offers = {*self.released(caller.holder.agent), *tried}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
-        barrier = self.screening.known(caller)
-        for one in self._board(caller).sorted(plan).ready:
+        board, barrier = self._board(caller), self.screening.known(caller)
+        items = board.sorted(plan)
+        repairs = [item for item in repairs_for(caller, board.work) if item in items.others]
+        answered, others = answered_for(caller.holder, state, caller.ports.now())
+        resumed = [rank for rank in items.ready if rank.item in answered] if answered else []
+        for one in chain(map(Ranker(board.work).ranked, repairs), resumed, items.ready):
             if one.item in self._asked or one.item in skipped or not wanted.has(one.item, state):
                 continue
             if barrier(one.item):
+                continue
+            if one.item in repairs or one.item in answered:
+                return one
+            if one.item in others:
+                best = min(best, (1, one), key=itemgetter(0))
                 continue
             offer = offers.get(one.item)
             if (offer is None and not own) or (offer is not None and offer.worker == name):
@@ -103,7 +115,7 @@ class Backlog:
                 if len(board.touched) > BEHIND:
                     del self._boards[sees]
         for fact in payload.facts if isinstance(payload, Decided) else ():
-            if isinstance(fact, ClaimEnded) and fact.end is End.RELEASED:
+            if isinstance(fact, ClaimEnded) and fact.given_back:
                 claim, ended = CLAIMS.of(before).get(fact.item), fact.item not in CLAIMS.of(after)
                 if claim and ended and claim.holder.agent and claim.holder != TERMINAL:
                     items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))
@@ -156,6 +168,9 @@ async def scope(
 
 
 async def described(caller: Caller, rank: Ranked) -> ItemRow:
+    if pull := repairable(caller, rank.item):
+        repair: ItemRow = {"why": why_repair(caller, pull), **caller.status(rank.item)}
+        return {**await caller.titled(rank.item), **repair}
     return {
         **await offered(caller, rank.item),
         "why": str(why(rank, caller.name)),

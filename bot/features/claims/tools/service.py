@@ -12,19 +12,24 @@ from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.repairs.offering import is_callers, repairable, with_repair
 from bot.features.claims.rules import act, forbidden, hindrances
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, ready
-from bot.features.claims.tools.calls import ClaimCalls
+from bot.features.claims.tools.calls import ClaimCalls, token_of
 from bot.features.claims.tools.context import SessionsNear, context
+from bot.features.claims.tools.disclosure import hidden_name
+from bot.features.claims.tools.discovery import outlook, placement_of
 from bot.features.claims.tools.durations import MINUTE, duration_of
+from bot.features.claims.tools.holds import HoldTools
 from bot.features.claims.tools.inbox import inbox
 from bot.features.claims.tools.next_issue import NextIssue
 from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
-from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
+from bot.state.feature_tables.claims import TERMINAL, Claim, closed_by, deciding_pull
+from bot.state.feature_tables.repairs import causes, flaws
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
@@ -42,6 +47,7 @@ SAME_NAME = (
 class ClaimTools:
     def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear) -> None:
         self._calls = ClaimCalls(calls)
+        self.holds = HoldTools(calls, self._refused)
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
         self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
@@ -51,7 +57,8 @@ class ClaimTools:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
         now = self._calls.ports.now()
         for item, claim in claims.items():
-            if claim.until is not None and now - claim.seen >= min(MINUTE, claim.lasting // 10):
+            counts = claim.until or (claim.pull and causes(claim.pull, self._calls.replica.state))
+            if counts and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
 
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
@@ -79,7 +86,9 @@ class ClaimTools:
         async with self._backlog.screening.turn(caller):
             if barred := await self._backlog.screening.refusal(caller, item):
                 return barred
-            call = WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
+            pull = repairable(caller, item)
+            reasons_to_repair = flaws(pull, caller.state) if pull else []
+            call = WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting, pull=pull)
             cause = await self._decide(caller, call)
         if isinstance(cause, WorkRefused):
             return cause
@@ -90,7 +99,8 @@ class ClaimTools:
         if caller.holder == TERMINAL and (reasons := hindrances(item, caller.work())):
             also += f" It is not ready: {reasons_words(reasons, caller.name)}."
         message = f"You hold {caller.name(item)} with token {token}.{also}"
-        return success(message, {"token": token, **caller.status(item)})
+        outcome = success(message, {"token": token, **caller.status(item)})
+        return with_repair(caller, outcome, pull, reasons_to_repair) if pull else outcome
 
     async def note(self, caller: Caller, asked: tools.Note) -> Outcome:
         call = _call(caller, Verb.NOTE, caller.workable(asked.item), asked.token)
@@ -98,6 +108,8 @@ class ClaimTools:
 
     async def release(self, caller: Caller, asked: tools.Release) -> Outcome:
         call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
+        held = call.item in caller.claims()
+        call = replace(call, waits=held and bool(caller.work().obstacles(call.item)))
         return await self._answer(
             caller, call, "{} is released.", asked.note and checked("note", asked.note)
         )
@@ -106,8 +118,18 @@ class ClaimTools:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
         if barred := await unreadable(caller, item):
             return barred
+        if asked.not_planned:
+            if asked.pull_request or not note:
+                raise UserMistake(
+                    "with not_planned, give a note that says why, and no pull request"
+                )
+            return await self.holds.post(caller, item, asked.token, note, not_planned=True)
         pull = pull_for(caller, item, asked.pull_request)
-        call = replace(_call(caller, Verb.DONE, item, asked.token), pull=pull)
+        posted = bool(note) and hidden_name(caller, note, item.repo) is None
+        own = pull is not None and await is_callers(caller, item, pull)
+        call = replace(
+            _call(caller, Verb.DONE, item, asked.token), pull=pull, own_pull=own, posted=posted
+        )
         waits = pull or deciding_pull(item, caller.state)
         message = "{} is left to its pull request." if waits else "{} is closed in a moment."
         return await self._answer(caller, call, message, note)
@@ -118,7 +140,8 @@ class ClaimTools:
             raise UserMistake("name the item at which you found it: you hold none, or several")
         item = held[0] if asked.item is None else caller.workable(asked.item)
         title = checked("title", " ".join(asked.title.split()))
-        call, body = _call(caller, Verb.FILE, item, asked.token), asked.body.strip()
+        placement, body = await placement_of(caller, item, asked), asked.body.strip()
+        call = replace(_call(caller, Verb.FILE, item, asked.token), placement=placement)
         cause = await self._decide(caller, call, body and checked("body", body), title)
         if isinstance(cause, WorkRefused):
             return await self._refused(caller, cause)
@@ -132,8 +155,10 @@ class ClaimTools:
                     "message": f"Nothing was filed: {filed}",
                 }
             if filed is not None:
-                name = str(caller.name(IssueId(item.repo, filed)))
-                return {"ok": True, "message": f"Filed as {name}.", "item": name}
+                new = IssueId(placement.repo if placement else item.repo, filed)
+                await self._calls.linked(new)
+                message = f"Filed as {caller.name(new)}.{outlook(caller, item, placement)}"
+                return {"ok": True, "message": message, "item": str(caller.name(new))}
         later = "It is filed as soon as GitHub allows; do not send it again."
         return {"ok": True, "message": later, "item": None}
 
@@ -177,11 +202,7 @@ class ClaimTools:
 
 
 def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkCalled:
-    """The person at the terminal need not type the token."""
-    own = caller.claims().get(item) if token is None and caller.holder == TERMINAL else None
-    return WorkCalled(
-        item, verb, caller.holder, own.token if own else Index(token) if token else None
-    )
+    return WorkCalled(item, verb, caller.holder, token_of(caller, item, token))
 
 
 def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
@@ -189,6 +210,13 @@ def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None
     state, named = caller.state, caller.workable(words) if words else None
     if named is not None and not state.items[named].is_open_pull:
         raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
+    if named is not None and state.policy.agent_rules.check_pull_request:
+        closed = [issue for issue in closed_by(named, state) if issue.repo in caller.sees]
+        if closed and item not in closed:
+            raise UserMistake(
+                f"{caller.name(named)} closes {caller.name(closed[0])}, not {caller.name(item)}: "
+                f"check the number, or add `Closes {caller.name(item)}` to its description"
+            )
     links = (one for one in state.links_at(item) if one.relation is Relation.CLOSES)
     for pull in (named,) if named else (one.source for one in links):
         is_open = (
