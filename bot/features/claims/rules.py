@@ -158,7 +158,8 @@ def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
         return Reason.NO_WORK
     if not person and call.item in masters(state):
         return Reason.MASTER
-    if not person and (open_question(call.item, state) or excess_releases(call.item, state)):
-        return Reason.NOT_READY
     known = taken(call.item, state)
+    on_hold = open_question(call.item, state) or excess_releases(call.item, state)
+    if known is None and on_hold and not person:
+        return Reason.NOT_READY
     return None if known is None or (person and known.stage is Stage.STUCK) else Reason.TAKEN
