@@ -1,6 +1,7 @@
 """``agent_rules`` in the server's ``ecosystem.yml``: what agents may take and finish."""
 
 from dataclasses import fields
+from typing import Any
 
 from bot.config.document import Entry
 from bot.config.file_keys import LONGEST_LABEL, FileKeys, known_key
@@ -28,7 +29,8 @@ def _with(rules: AgentRules, key: str, entry: Entry) -> AgentRules:
         return replace(rules, label=_label(entry))
     if key == "max_releases":
         return replace(rules, max_releases=_releases(entry))
-    return replace(rules, **{key: entry.flag()})
+    flag: dict[str, Any] = {key: entry.flag()}
+    return replace(rules, **flag)
 
 
 def _label(entry: Entry) -> str:

@@ -103,7 +103,12 @@ class World:
         self.dice, self.secret = Random(seed), Random(f"{seed} {side}")
         self.hidden = place(case.hidden)
         agents = case.agent, Agent("insider", (self.hidden.repo,))
-        self.harness = AgentHarness(replace(policy(), agents=agents), course=Course(seed))
+        rules = dict.fromkeys(
+            ("skip_unreadable", "approve_filed", "obey_roster"), seed // len(CASES) % 2 == 1
+        )
+        self.harness = AgentHarness(
+            replace(policy(agent_rules=rules), agents=agents), course=Course(seed)
+        )
         self.heard: list[str] = []
         self.tokens: dict[str, int] = {}
 

@@ -6,7 +6,6 @@ Each text has a word of its own that tells who wrote it. Every tool is called, a
 import json
 import re
 from collections.abc import Callable, Iterator
-from contextlib import suppress
 from itertools import count
 from random import Random
 from typing import Any
@@ -22,7 +21,6 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import context
 from bot.features.sessions.tools import view
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging.events.formats import timestamp
 from bot.operations import TOOLS
 from bot.state.feature_tables import approvals
@@ -39,6 +37,8 @@ OUTSIDER, MAINTAINER, BOT = "rita", "anna", "renobot"
 WORD = re.compile(r"(outsider|agent|hidden)x[0-9]+x")
 QUOTE = re.compile(rf"> {re.escape(QUOTE_MARK)}\n(?:>.*\n?)*")
 ALLOWED = {"outsider": ("outsider",), "agent": ("outsider", "agent"), "hidden": ()}
+OF_OUTSIDERS = ("untrusted", "failed_checks")
+"""The lists in which words that nobody approved may be."""
 SEEDS = range(4)
 
 
@@ -163,15 +163,44 @@ class World:
         self.do(acts.Review, OUTSIDER, PULL, self.text("outsider"))
         return CHORE
 
+    def answered(self) -> str:
+        item, words = self.opened(MAINTAINER, "FLUENCE", "maintainer"), self.text("outsider")
+        self.do(acts.AddLabel, MAINTAINER, item, LABEL)
+        rest(self.harness)
+        self.ask(tools.Claim(item))
+        self.ask(self.request("ask", item))
+        rest(self.harness).say(OUTSIDER, item, words)
+        answer = self.harness.say(MAINTAINER, item, f"> {words}\n\n{self.text('maintainer')}")
+        self.look(item)
+        self.harness.edit(BOT, answer, self.text("outsider"))
+        return item
+
+    def reviewed(self) -> str:
+        """The bot's pull request has a branch, a file and checks with its words."""
+        harness, item = self.harness, self.opened(MAINTAINER, "WAZAA", "maintainer")
+        repo, number, files = place(item).repo, 500, {self.word("agent"): "A line\n"}
+        pull, body = f"WAZAA#{number}", f"Closes {item}\n\n{self.text('agent')}"
+        title, head = self.word("agent"), self.word("agent")
+        harness.act(acts.OpenPull(BOT, repo, title, body, number, files=files, head=head))
+        rest(harness)
+        for report in (acts.EndCheck, acts.SetStatus):
+            name, summary = self.word("outsider"), self.text("outsider")
+            harness.act(report(MAINTAINER, repo, name, "failure", number, summary))
+        for at_line in (False, True):
+            self.do(acts.Review, OUTSIDER, pull, words := self.text("outsider"), at_line)
+            self.do(acts.Review, MAINTAINER, pull, f"> {words}\n\nSo it is.", at_line)
+            self.do(acts.Review, BOT, pull, self.text("agent"), at_line)
+        return item
+
     def play(self) -> None:
         steps: list[Callable[[], str]] = [
             *(self.edited_after_approval, self.edited_before_approval, self.edited_by_a_bot),
             *(self.edited_by_a_maintainer, self.quoted, self.filed, self.pulled),
+            *(self.answered, self.reviewed),
         ]
         self.do(acts.AddLabel, MAINTAINER, CHORE, LABEL)
         for step in (*self.dice.sample(steps, len(steps)), self.transferred):
-            with suppress(Refusal):
-                self.look(step())
+            self.look(step())
         for name in ("claim", "session_create", *self.dice.sample([*TOOLS], len(TOOLS))):
             for item in (CHORE, self.dice.choice(self.items)):
                 self.ask(self.request(name, item))
@@ -220,7 +249,7 @@ class World:
         if answer.get("ok") or "reason" in answer or not WORD.search(repr(asked)):
             self.check(answer, asked)  # a mistake may repeat the caller's own words
         if self.strict:
-            unasked = {key: value for key, value in answer.items() if key != "untrusted"}
+            unasked = {key: value for key, value in answer.items() if key not in OF_OUTSIDERS}
             for text, _ in strings(unasked):
                 for word in WORD.finditer(QUOTE.sub("", text)):
                     if word[1] == "outsider" and word[0] not in self.approved:
@@ -253,7 +282,7 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
         (
             caller,
             "bot_editors",
-            lambda item, at, state, real=caller.bot_editors: () if at else real(item, at, state),
+            lambda item, at, state, real=approvals.bot_editors: () if at else real(item, at, state),
         ),
         (context._Collector, "_editors", _no_editors),
     ),
@@ -264,6 +293,15 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
     "an approval may race with an edit": ((approvals, "SETTLING", 1),),
     "an agent counts as a maintainer": (
         (caller, "least_trusted", lambda first, *_: first.replace("agent", "maintainer")),
+    ),
+    "the summary of a check is a maintainer's": (
+        (
+            caller,
+            "Passage",
+            lambda words, by, origin, readable: passage.Passage(
+                words, by, origin if by else "maintainer", readable
+            ),
+        ),
     ),
     "notes of sessions are passed on": ((view, "entry", lambda note: {"text": note.text}),),
 }

@@ -26,10 +26,14 @@ LISTS = ("failed_checks", "reviews")
 
 
 class PullDetails(TypedDict):
-    """``branch`` is null for a fork. ``conflicts`` is null while unknown. ``verdicts``: the newest, by login."""
+    """``branch`` is null for a fork. ``conflicts`` is null while unknown. ``verdicts``: the newest, by login.
+
+    ``branch_origin``, and ``path_origin`` of a review: that of the pull request's author, who chose these names.
+    """
 
     item: str
     branch: str | None
+    branch_origin: TextOrigin
     commit: str | None
     conflicts: bool | None
     verdicts: dict[str, str]
@@ -54,6 +58,7 @@ class ReviewRow(PassageRow):
     at: str
     verdict: NotRequired[str]
     path: NotRequired[str]
+    path_origin: NotRequired[TextOrigin]
     line: NotRequired[int | None]
     cut: NotRequired[bool]
 
@@ -144,10 +149,16 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
     written = sorted(filter(_time, feedback.texts), key=lambda text: (_time(text), text.id))
     rows = await asyncio.gather(*(_row(caller, pull, text, bool(branch)) for text in written))
     reviews = [row for row in rows if row]
+    author = caller.state.items[pull].author if pull in caller.state.items else None
+    origin = (await caller.passage(None, author, pull.repo)).origin
+    for row in reviews:
+        if "path" in row:
+            row["path_origin"] = origin
     result.pulls.append(
         {
             "item": name,
-            "branch": branch,
+            "branch": branch and without_invisible(branch),
+            "branch_origin": origin,
             "commit": commit,
             "conflicts": None if mergeable is None else not mergeable,
             "verdicts": {row["by"]: row["verdict"] for row in reviews if "verdict" in row},

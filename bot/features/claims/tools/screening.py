@@ -5,7 +5,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 
-from bot.api.arguments import Outcome
+from bot.api.arguments import Outcome, success
 from bot.api.caller import Caller, claims_of
 from bot.errors import Outage
 from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
@@ -120,7 +120,7 @@ async def unreadable(caller: Caller, item: IssueId) -> Outcome | None:
 
 def _refusal(caller: Caller, item: IssueId, barrier: Barrier) -> Outcome:
     message = barred(WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.name)
-    return {"ok": False, "reason": barrier.value, "message": str(message), **caller.status(item)}
+    return success(str(message), caller.status(item)) | {"ok": False, "reason": barrier.value}
 
 
 def explained(caller: Caller, barriers: dict[IssueId, Barrier]) -> tuple[dict[str, int], str]:
