@@ -12,6 +12,7 @@ from typing import Any
 import click
 
 from bot.api.operation import Operation
+from bot.cli.agents.pull_lines import about_pull
 from bot.cli.client import remote
 from bot.cli.operations import answer, arguments, parameters
 from bot.cli.output.formatting import marked, minute, one_line, show, wants_json
@@ -159,6 +160,8 @@ def _inbox(result: Result) -> Iterator[str]:
     yield from [*map(_status, result["claims"])] or ["You hold no claims."]
     for one in result.get("offers", ()):
         yield f"{one['item']}  {_title(one)}  offered to you until {minute(one['offered_until'])}"
+    for name in ("pull_requests", "failed_checks", "reviews"):
+        yield from (line for one in result.get(name, ()) for line in _entry(one))
     yield from [*map(_event, result["events"])] or ["Nothing new."]
     if result["more"]:
         yield "There is more: ask again."
@@ -171,7 +174,7 @@ def _context(result: Result) -> Iterator[str]:
     if result["status"] or result.get("reasons"):
         yield _status(result)
     for name, entries in result.items():
-        if isinstance(entries, list) and entries and name != "reasons":
+        if isinstance(entries, list) and entries and name not in ("reasons", "needs_repair"):
             yield f"\n{name.replace('_', ' ').capitalize()}"
             yield from (indent(line, "  ") for one in entries for line in _entry(one))
     if result["left_out"]:
@@ -181,7 +184,12 @@ def _context(result: Result) -> Iterator[str]:
 
 def _entry(one: Result) -> Iterator[str]:
     about = ", ".join(filter(None, (one.get("state"), one.get("by"), minute(one.get("at", "")))))
-    if "session" in one:
+    about = ", ".join(filter(None, (about, *about_pull(one))))
+    if "pull_request" in one and "item" not in one:
+        yield f"{one['pull_request']}  {about}  ({one['origin']})"
+    elif "title" not in one and "branch" in one:
+        yield f"{one['item']}  {about}"
+    elif "session" in one:
         yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
     else:
         yield f"{one['item']}  {_title(one)}  ({about})" if "item" in one else about

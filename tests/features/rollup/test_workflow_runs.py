@@ -179,3 +179,26 @@ def test_a_run_of_dependabot_that_an_older_ecos_stored_is_not_shown() -> None:
 
     assert "[CI]" in harness.shown("WAZAA#29")[0]
     assert "npm" not in harness.shown("WAZAA#29")[0]
+
+
+def test_failed_statuses_and_checks_of_other_cis_show_until_they_pass() -> None:
+    harness, change = planned()
+    repo, number = place(change).repo, place(change).number
+    check = harness.act(acts.EndCheck("anna", repo, "lint", "failure", number)).id
+    harness.act(acts.SetStatus("anna", repo, "ci/build", "error", number))
+    harness.act(acts.SetStatus("anna", repo, "ci/deploy", "failure"))
+    harness.act(acts.SetStatus("anna", repo, "ecos / dependencies", "failure", number))
+    harness.flow()
+    failing, pages = (
+        harness.shown("WAZAA#29")[0].partition(FAILING)[2],
+        "https://github.com/gerivdb",
+    )
+    assert f"[lint]({pages}/WAZAA/runs/{check})" in failing
+    assert f"[ci/build]({pages}/WAZAA/commit/{harness.state.heads[harness.id(change)]})" in failing
+    assert ("[ci/deploy]" in failing, "dependencies" in failing) == (True, False)
+
+    harness.act(acts.EndCheck("anna", repo, "lint", "success", number))
+    harness.act(acts.SetStatus("anna", repo, "CI/Build", "success", number))
+    harness.act(acts.SetStatus("anna", repo, "ci/deploy", "success"))
+    harness.flow()
+    assert FAILING not in harness.shown("WAZAA#29")[0]

@@ -3,16 +3,18 @@
 import asyncio
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from typing import NotRequired, TypedDict
 
+from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.passage import PassageRow, TextOrigin
+from bot.api.fitting import fitted
+from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 from bot.github import ci
 from bot.github.changes import Review
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
 from bot.github.objects import GHOST, Comment, actor, instant
 from bot.messaging.events.formats import timestamp
 from bot.record.snapshots import RunKind
+from bot.state.feature_tables.claims import closers
 from bot.state.feature_tables.repairs import flaws, repair_of
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.text.hidden import without_invisible
@@ -22,40 +24,9 @@ MOST_PULLS = 5
 """That one answer tells of. Each costs six requests."""
 FRESH = 60_000
 """For so long, ``inbox`` does not ask GitHub again about a pull request of which the log has no news."""
+INBOX_SIZE = 6_000
+"""Characters. ``context`` has room for more."""
 LISTS = ("failed_checks", "reviews")
-
-
-class PullDetails(TypedDict):
-    """``branch`` is null for a fork. ``conflicts`` is null while unknown. ``verdicts``: the newest, by login."""
-
-    item: str
-    branch: str | None
-    commit: str | None
-    conflicts: bool | None
-    verdicts: dict[str, str]
-    needs_repair: list[str]
-
-
-class FailedCheck(TypedDict):
-    """Anybody who can change a test can choose its ``name``, ``text`` and ``url``."""
-
-    pull_request: str
-    origin: TextOrigin
-    name: str | None
-    text: str | None
-    url: str | None
-    cut: NotRequired[bool]
-
-
-class ReviewRow(PassageRow):
-    """A review, a comment on a line, or one in the thread of the pull request."""
-
-    pull_request: str
-    at: str
-    verdict: NotRequired[str]
-    path: NotRequired[str]
-    line: NotRequired[int | None]
-    cut: NotRequired[bool]
 
 
 @dataclass(slots=True)
@@ -66,6 +37,13 @@ class Report:
     failed_checks: list[FailedCheck] = field(default_factory=list)
     reviews: list[ReviewRow] = field(default_factory=list)
     left_out: dict[str, int | str] = field(default_factory=dict)
+
+    def lists(self, size: int) -> JsonObject:
+        """One long summary must not push the other checks out of an answer of ``size`` characters."""
+        for check in self.failed_checks:
+            if check["text"] and len(check["text"]) > size // 8:
+                check["text"], check["cut"] = check["text"][: size // 8], True
+        return {"failed_checks": self.failed_checks, "reviews": self.reviews}
 
 
 @dataclass(frozen=True, slots=True)
@@ -188,7 +166,13 @@ async def _row(
     if not passage.readable:
         return None
     at = timestamp(_time(text))
-    row: ReviewRow = {"pull_request": str(caller.name(pull)), "at": at, **passage.row()}
+    row = ReviewRow(
+        pull_request=str(caller.name(pull)),
+        by=passage.by,
+        origin=passage.origin,
+        at=at,
+        text=passage.text(),
+    )
     if verdict:
         row["verdict"] = verdict.value
     if isinstance(text, LineComment) and with_path:
@@ -214,3 +198,24 @@ def _failures(
     for run in failing(caller.state, pull):
         if run.commit == commit and run.kind not in (*listed, RunKind.GATE):
             yield caller.words(run.name), None, None
+
+
+async def for_inbox(caller: Caller, recent: RecentFeedback) -> JsonObject:
+    """The fields about the pull requests of the caller's claims; none if there are none."""
+    pulls = [claim.pull for claim in caller.claims().values() if claim.pull]
+    found = await report(caller, pulls, recent)
+    if not found.pulls:
+        return {}
+    fields = {"pull_requests": found.pulls, **found.lists(INBOX_SIZE), "left_out": found.left_out}
+    return fitted(fields, INBOX_SIZE, LISTS, ("text",))
+
+
+async def add_to_context(
+    result: JsonObject, caller: Caller, item: IssueId, size: int
+) -> dict[str, int | str]:
+    """Adds what there is to say of ``item``, or of the pull requests that close it. Returns what is left out."""
+    found = await report(caller, [item, *sorted(closers(item, caller.state))])
+    entries = {entry["item"]: entry for entry in result["pull_requests"]}
+    detailed = [entries.pop(details["item"], {}) | details for details in found.pulls]
+    result |= {"pull_requests": [*detailed, *entries.values()], **found.lists(size)}
+    return found.left_out

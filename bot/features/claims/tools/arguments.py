@@ -1,10 +1,11 @@
 """The arguments and results of the tools for claims, and of ``ecos agent``."""
 
-from typing import Annotated, TypedDict
+from typing import Annotated, NotRequired, TypedDict
 
 from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item, ItemRow, JsonObject, Option, Outcome
+from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 
 Plan = Annotated[
     str,
@@ -98,6 +99,10 @@ class ContextEntry(TypedDict, total=False):
     cut: bool
 
 
+class PullEntry(ContextEntry, PullDetails):
+    """The details are there for an open pull request that closes the issue."""
+
+
 class ContextReport(ItemRow, total=False):
     """``cut``: the text was shortened. ``left_out``: how many entries of each list, or why."""
 
@@ -108,7 +113,9 @@ class ContextReport(ItemRow, total=False):
     cut: bool
     plan: list[ContextEntry]
     blockers: list[ContextEntry]
-    pull_requests: list[ContextEntry]
+    pull_requests: list[PullEntry]
+    failed_checks: list[FailedCheck]
+    reviews: list[ReviewRow]
     decisions: list[ContextEntry]
     notes: list[ContextEntry]
     sessions: list[JsonObject]
@@ -168,6 +175,10 @@ class InboxContents(TypedDict):
     offers: list[ItemRow]
     events: list[JsonObject]
     more: bool
+    pull_requests: NotRequired[list[PullDetails]]
+    failed_checks: NotRequired[list[FailedCheck]]
+    reviews: NotRequired[list[ReviewRow]]
+    left_out: NotRequired[dict[str, int | str]]
 
 
 class AgentRow(Struct, frozen=True):

@@ -11,6 +11,7 @@ from bot.api.caller import Caller
 from bot.api.fitting import fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
+from bot.features.claims.repairs.report import add_to_context
 from bot.features.claims.tools import arguments as tools
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
@@ -29,6 +30,8 @@ LISTS = (
     "plan",
     "blockers",
     "pull_requests",
+    "failed_checks",
+    "reviews",
     "decisions",
     "notes",
     "sessions",
@@ -135,6 +138,7 @@ async def context(
         ),
         "untrusted": collect.untrusted if asked.untrusted else [],
     }
+    collect.left_out |= await add_to_context(result, caller, item, asked.size)
     collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
     return cast("tools.ContextReport", fitted(result, asked.size, LISTS, ("text", "title")))

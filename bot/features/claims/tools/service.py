@@ -12,6 +12,7 @@ from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.repairs.offering import is_callers, repairable, with_repair
+from bot.features.claims.repairs.report import RecentFeedback
 from bot.features.claims.rules import act, forbidden, hindrances
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
@@ -45,7 +46,10 @@ class ClaimTools:
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
         self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
-        self.next, self.inbox = NextIssue(self._backlog, self._take).next, partial(inbox, feed)
+        self.next, self.inbox = (
+            NextIssue(self._backlog, self._take).next,
+            partial(inbox, feed, RecentFeedback()),
+        )
 
     async def renew(self, claims: Mapping[IssueId, Claim]) -> None:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims."""

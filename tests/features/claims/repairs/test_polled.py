@@ -1,0 +1,83 @@
+"""Repairs without webhooks, as an App and with a user's token."""
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.features.claims.tools.arguments import Context
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.journal import Requested
+from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.vocabulary import HOUR
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
+from tests.replica.harness import seeded_store
+from tests.replica.virtual import Course
+
+
+class PolledShift(Shift):
+    def settle(self) -> None:
+        self.wait(3 * MINUTE)
+
+
+@pytest.fixture(params=["ghp_anna", None], ids=["token", "App"])
+def shift(request: pytest.FixtureRequest) -> Shift:
+    store = seeded_store()
+    tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
+    store = replace(store, user_tokens=store.user_tokens.update(tokens))
+    shift = PolledShift(
+        course=Course(limits=Limits(polling=Polling()), token=request.param), store=store
+    )
+    shift.deliver()
+    return shift
+
+
+@pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
+def test_a_failure_is_found_and_a_rerun_ends_its_repair(shift: Shift, report: Any) -> None:
+    shift.do(report("anna", WAZAA, "build", "failure", NUMBER, summary="Two"))
+    assert shift.repairs() == ["checks-failed"]
+    assert [one["text"] for one in shift.call("ada", Context(ISSUE))["failed_checks"]] == ["Two"]
+    shift.do(report("anna", WAZAA, "build", "success", NUMBER))
+    assert "until" not in shift.call("ada", Context(ISSUE))
+    assert shift.warnings == []
+
+
+def test_verdicts_dismissals_and_the_command_are_found(shift: Shift) -> None:
+    def needs() -> Any:
+        return shift.call("ada", Context(ISSUE))["pull_requests"][0]["needs_repair"]
+
+    shift.act(acts.Push("anna", WAZAA, NUMBER))
+    review = shift.review("tom", "changes_requested")
+    assert needs() == ["changes-requested"]
+    shift.wait(HOUR)
+    shift.do(acts.DismissReview("anna", review))
+    assert needs() == []
+    shift.act(acts.Push("anna", WAZAA, NUMBER))
+    shift.says("anna", PULL, "/ecos repair")
+    assert shift.repairs() == ["repair-requested"]
+
+
+def test_a_roll_up_shows_a_status_of_the_default_branch(shift: Shift) -> None:
+    shift.says("anna", ISSUE, "Part of #29")
+    shift.do(acts.SetStatus("anna", WAZAA, "ci/deploy", "error"))
+    shift.settle()
+    assert any(
+        "ci/deploy" in comment.body
+        for comment in shift.world.store.comments_on(shift.id("WAZAA#29"))
+    )
+
+
+@pytest.mark.long
+def test_many_pull_requests_cost_few_requests(shift: Shift) -> None:
+    shift.do(*(acts.OpenPull("anna", WAZAA, "More", "Part of #29") for _ in range(60)))
+    began = shift.wait(HOUR).now
+    shift.fail()
+    assert shift.wait(5 * MINUTE).repairs() == ["checks-failed"]
+    journal = shift.wait(HOUR).world.journal
+    reads = [
+        e for e in journal if isinstance(e, Requested) and e.at >= began and "/commits/" in e.path
+    ]
+    assert 60 < len(reads) <= 12 * (shift.now - began) / MINUTE
+    counted = sum(request.status != 304 for request in reads)
+    assert counted <= (5 if shift.course.token else 200), "an App loses its ETags each hour"
