@@ -1,6 +1,7 @@
 """Finds the items whose status or rank a state change may affect, without recomputing them all."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any
 
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
@@ -8,13 +9,16 @@ from bot.state import keys
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
+from bot.state.feature_tables.holds import HOLDS
 from bot.state.feature_tables.plans import DIGESTS, ENTRIES, TRACKED
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
+from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 
-_SPREADING, _OWN = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES), (CLAIMS, LAPSES)
+_SPREADING = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES)
+_OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, *HOLDS)
 TABLES = (*_SPREADING, *_OWN)
 
 

@@ -183,7 +183,10 @@ def _context(result: Result) -> Iterator[str]:
 
 
 def _entry(one: Result) -> Iterator[str]:
-    about = ", ".join(filter(None, (one.get("state"), one.get("by"), minute(one.get("at", "")))))
+    kind = None if "session" in one else one.get("kind")
+    about = ", ".join(
+        filter(None, (kind or one.get("state"), one.get("by"), minute(one.get("at", ""))))
+    )
     about = ", ".join(filter(None, (about, *about_pull(one))))
     if "pull_request" in one and "item" not in one:
         yield f"{one['pull_request']}  {about}  ({one['origin']})"
@@ -241,7 +244,16 @@ LINES: dict[Operation[Any, Any], Callable[[Result], Iterator[str]]] = {
     claims.CONTEXT: _context,
     claims.INBOX: _inbox,
     **dict.fromkeys(
-        (claims.NEXT, claims.CLAIM, claims.NOTE, claims.DISCOVERED, claims.RELEASE, claims.DONE),
+        (
+            claims.NEXT,
+            claims.CLAIM,
+            claims.NOTE,
+            claims.DISCOVERED,
+            claims.RELEASE,
+            claims.DONE,
+            claims.BLOCK,
+            claims.ASK,
+        ),
         _text_lines,
     ),
 }

@@ -33,7 +33,8 @@ from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.skills import label_digest
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
-from bot.work.status import for_readers, grounds
+from bot.work.grounds import grounds
+from bot.work.status import for_readers
 
 
 @dataclass(frozen=True, slots=True)
@@ -172,6 +173,7 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
     if isinstance(done, WorkRefused):
         return Answer(done)
+    state = situation.after(done).known if call.verb is Verb.CLAIM and not by.agent else state
     work = for_readers(state, speaker.repository.id if speaker.repository else None, situation.now)
     if refused := forbidden(call, work):
         return Answer(refused)

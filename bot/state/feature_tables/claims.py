@@ -19,6 +19,7 @@ from bot.vocabulary import (
     ItemState,
     Permission,
     Relation,
+    TextId,
     UserId,
 )
 
@@ -93,6 +94,8 @@ class Claim:
     extra: Duration = Duration(0)
     extended_at: Instant = Instant(0)
     began: Instant = Instant(0)
+    how: TextId | None = None
+    """The note of `done`, for the comment that follows the closing."""
 
     @property
     def repairs(self) -> bool:
@@ -135,6 +138,8 @@ UNMARKED = Marked()
 CLAIMS = FeatureTable("claims", IssueId, Claim, carried=unless_newer)
 MARKS = FeatureTable("marks", IssueId, Marked, carried=_carried)
 LAPSES = FeatureTable("lapses", IssueId, int, carried=unless_newer)
+FILERS = FeatureTable("filers", IssueId, Holder, carried=unless_newer)
+"""Who filed an issue with `discovered`."""
 HOLDING: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, LAPSES)
 
 

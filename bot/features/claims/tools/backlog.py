@@ -10,7 +10,7 @@ from operator import itemgetter
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
-from bot.features.claims.facts import ClaimEnded, End
+from bot.features.claims.facts import ClaimEnded
 from bot.features.claims.repairs.offering import repairable, repairs_for, why_repair
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
@@ -18,6 +18,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
+from bot.state.feature_tables.holds import answered_for
 from bot.state.model import State
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
@@ -56,7 +57,7 @@ class Backlog:
         wanted: Selection,
         tried: Collection[IssueId] = (),
     ) -> Ranked | None:
-        """The first that nobody is asking for: repairs, offers to the caller, the rest, and offers to others last."""
+        """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
         state, name = caller.state, str(caller.holder)
         skipped, offers = {*self.released(caller.holder.agent), *tried}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
@@ -64,11 +65,16 @@ class Backlog:
         board = self._board(caller)
         items = board.sorted(plan)
         repairs = [item for item in repairs_for(caller, board.work) if item in items.others]
-        for one in chain(map(Ranker(board.work).ranked, repairs), items.ready):
+        answered, others = answered_for(caller.holder, state, caller.ports.now())
+        resumed = [rank for rank in items.ready if rank.item in answered] if answered else []
+        for one in chain(map(Ranker(board.work).ranked, repairs), resumed, items.ready):
             if one.item in self._asked or one.item in skipped or not wanted.has(one.item, state):
                 continue
-            if one.item in repairs:
+            if one.item in repairs or one.item in answered:
                 return one
+            if one.item in others:
+                best = min(best, (1, one), key=itemgetter(0))
+                continue
             offer = offers.get(one.item)
             if (offer is None and not own) or (offer is not None and offer.worker == name):
                 return one
@@ -95,7 +101,7 @@ class Backlog:
                 if len(board.touched) > BEHIND:
                     del self._boards[sees]
         for fact in payload.facts if isinstance(payload, Decided) else ():
-            if isinstance(fact, ClaimEnded) and fact.end is End.RELEASED:
+            if isinstance(fact, ClaimEnded) and fact.given_back:
                 claim, ended = CLAIMS.of(before).get(fact.item), fact.item not in CLAIMS.of(after)
                 if claim and ended and claim.holder.agent and claim.holder != TERMINAL:
                     items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))
