@@ -143,7 +143,8 @@ def _ready_table(result: Result) -> None:
 
 
 def _counts(result: Result) -> str:
-    return ", ".join(f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
+    counts = (f"{count} {key.replace('_', ' ')}" for key, count in result["counts"].items())
+    return ", ".join(counts) + (f". {result['message']}" if "message" in result else "")
 
 
 def _ready(result: Result) -> Iterator[str]:
@@ -171,10 +172,11 @@ def _context(result: Result) -> Iterator[str]:
     from textwrap import indent  # noqa: PLC0415
 
     yield from _entry(result)
+    yield "  ".join((result["url"], *map(one_line, result.get("labels", ()))))
     if result["status"] or result.get("reasons"):
         yield _status(result)
     for name, entries in result.items():
-        if isinstance(entries, list) and entries and name not in ("reasons", "needs_repair"):
+        if isinstance(entries, list) and entries and name not in ("reasons", "labels", "decisions"):
             yield f"\n{name.replace('_', ' ').capitalize()}"
             yield from (indent(line, "  ") for one in entries for line in _entry(one))
     if result["left_out"]:
@@ -184,12 +186,12 @@ def _context(result: Result) -> Iterator[str]:
 
 def _entry(one: Result) -> Iterator[str]:
     kind = None if "session" in one else one.get("kind")
-    about = ", ".join(
-        filter(None, (kind or one.get("state"), one.get("by"), minute(one.get("at", ""))))
-    )
+    approval = f"approved by {one['approved_by']}" if "approved_by" in one else None
+    writer = (one.get("by"), one.get("origin"), approval)
+    about = ", ".join(filter(None, (kind or one.get("state"), *writer, minute(one.get("at", "")))))
     about = ", ".join(filter(None, (about, *about_pull(one))))
     if "pull_request" in one and "item" not in one:
-        yield f"{one['pull_request']}  {about}  ({one['origin']})"
+        yield f"{one['pull_request']}  {about}"
     elif "title" not in one and "branch" in one:
         yield f"{one['item']}  {about}"
     elif "session" in one:
@@ -210,7 +212,8 @@ def _why(one: Result) -> str:
 
 
 def _title(one: Result) -> str:
-    return one_line(one.get("title") or "[untrusted title]")
+    marked_as = f"[{one['origin']}] " if one.get("origin") in ("agent", "outsider") else ""
+    return marked_as + one_line(one["title"]) if one.get("title") else "[untrusted title]"
 
 
 def _status(one: Result) -> str:

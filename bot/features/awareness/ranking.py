@@ -19,6 +19,13 @@ NAMED = 3
 
 _RANK = {rule: rank for rank, rule in enumerate(Concern)}
 _ASKED = {Concern.QUESTION, Concern.NOT_PLANNED}
+_WITHOUT_NAMES = {
+    Concern.STALE,
+    Concern.ORPHAN,
+    Concern.CLOSABLE,
+    Concern.GIVEN_BACK,
+    Concern.UNAPPROVED,
+}
 _IDLE = {
     *_ASKED,
     Concern.GIVEN_BACK,
@@ -40,7 +47,8 @@ def signals(audience: Audience) -> list[Signal]:
     parents = {one for item in linked for one in work.around(item).parents}
     held = {item for table in HOLDS for item in table.of(audience.state) if item in items}
     found = _found(linked | held, planned, parents, work)
-    return _ranked((*found, *concerns.orphans(items, planned, work)), work)
+    unapproved = (concerns.unapproved(item, work) for item in items - linked - held)
+    return _ranked((*found, *unapproved, *concerns.orphans(items, planned, work)), work)
 
 
 def signals_of(master: IssueId, audience: Audience) -> list[Signal]:
@@ -65,6 +73,7 @@ def _found(
     for item in items:
         yield concerns.held(item, work)
         yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
+        yield concerns.unapproved(item, work)
     for item in planned:
         if item in work.masters:
             yield from (concerns.stalled_path(item, work), concerns.scope(item, work))
@@ -139,7 +148,7 @@ def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
         words = audience.words(question.text) if question else None
         values["asker"] = str(question.by) if question else ""
         values["words"] = Markdown(quoted(words) if words else "")
-    elif signal.rule not in (Concern.STALE, Concern.ORPHAN, Concern.CLOSABLE, Concern.GIVEN_BACK):
+    elif signal.rule not in _WITHOUT_NAMES:
         names = Markdown(", ").join(map(audience.name, evidence[:NAMED]))
         rest = signal.figures[0] - NAMED if len(evidence) >= NAMED else 0
         values["names"] = say.some(names=names, rest=rest)

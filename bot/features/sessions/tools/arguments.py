@@ -93,6 +93,7 @@ class SessionEntry(TypedDict, total=False):
 
     id: str
     by: str
+    origin: str
     at: str
     text: str
     status: str
@@ -112,6 +113,7 @@ class SessionReport(SessionOutcome, total=False):
     findings: list[SessionEntry]
     notes: list[SessionEntry]
     pad: str
+    pad_origin: str
     counts: dict[str, int]
     left_out: dict[str, int]
     cut: bool
