@@ -256,7 +256,9 @@ class Bot:
     def _connect_operations(self, access: Access) -> None:
         messaging = self.messaging
         self.calls = calls = Calls(self.replica, self._ports, salt)
-        self.claims = ClaimTools(calls, messaging.feed, partial(nearest, self.sessions))
+        self.claims = ClaimTools(
+            calls, messaging.feed, partial(nearest, self.sessions), messaging.tokens
+        )
         self.staffing = Staffing(Roster(calls, access, self.claims.released), self.planner)
         self._editors = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = Parts(
@@ -366,7 +368,12 @@ class Bot:
             )
             editors = WebSocketRoute("/sessions/{session}", self._editors.answer)
             further += (Route("/mcp", mcp), editors)
-        return Router(endpoint, Starlette(routes=routes(health, operator) + further)), close
+
+        def end_requests() -> None:
+            close()
+            self.claims.stop_waiting()
+
+        return Router(endpoint, Starlette(routes=routes(health, operator) + further)), end_requests
 
     def polling(self) -> Mapping[str, Any]:
         """As JSON. ``token``: where the user's comes from. ``writer``: the login, once GitHub has said it."""

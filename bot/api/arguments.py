@@ -11,6 +11,8 @@ JsonObject = dict[str, Any]
 Item = Annotated[str, Meta(max_length=300, description="REPO#12, owner/repo#12 or its URL")]
 SIZES = {"note": 4_000, "title": 256, "body": 20_000}
 """Characters, at most."""
+LONGEST_WAIT = 600
+"""Seconds."""
 
 
 class Option(NamedTuple):
@@ -31,6 +33,19 @@ class Arguments(Struct, frozen=True, forbid_unknown_fields=True):
     """Those of a tool."""
 
 
+def wait_of(params: object) -> int:
+    """The seconds for which a call of a tool may wait for news. They do not count against its deadline."""
+    return getattr(params, "wait", 0) if isinstance(params, Arguments) else 0
+
+
+class Overlap(TypedDict):
+    """The ``holder`` of ``item`` changes these ``paths`` of the caller, too."""
+
+    item: str
+    holder: str
+    paths: list[str]
+
+
 class ItemRow(TypedDict, total=False):
     """``status``: the stage of the item's claim. ``work_status``: that of the item, with ``reasons``."""
 
@@ -48,6 +63,7 @@ class ItemRow(TypedDict, total=False):
     reasons: list[str]
     offered_to: str
     offered_until: str
+    overlaps: list[Overlap]
 
 
 class Outcome(ItemRow, total=False):

@@ -23,7 +23,7 @@ from bot.system.files import open_file_limit
 from bot.webhooks.client_limits import RETRY_AFTER, Quota, address_of
 
 STREAMS = "ecos.streams"
-"""In the scope of a request for events. These have their own limit, so that they take no room from webhooks."""
+"""In the scope of a stream or a waiting call. These have their own limits, and take no room from webhooks."""
 
 
 @dataclass(frozen=True, slots=True)

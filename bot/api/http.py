@@ -1,13 +1,16 @@
 """What the endpoints for other programs share."""
 
 import asyncio
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from starlette.requests import Request
-from starlette.types import Message, Receive
+from starlette.types import Message, Receive, Scope
 
+from bot.api.arguments import wait_of
+from bot.api.connection import STREAMS
 from bot.errors import Outage
 from bot.messaging.group import Group
 from bot.record.clients import Grant
@@ -62,6 +65,18 @@ async def sender(
     except Refused:
         await catch_up(group, request, seconds)
         return caller(request)
+
+
+@contextmanager
+def may_wait(params: object, scope: Scope, deadline: asyncio.Timeout) -> Iterator[None]:
+    """A call that waits for news gets that much more time, and takes no connection from webhooks."""
+    if (seconds := wait_of(params)) and (when := deadline.when()) is not None:
+        deadline.reschedule(when + seconds)
+        scope[STREAMS] = True
+    try:
+        yield
+    finally:
+        scope.pop(STREAMS, None)
 
 
 async def while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -> Result:

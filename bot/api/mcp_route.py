@@ -11,7 +11,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.types import Receive, Scope, Send
 
-from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
+from bot.api.http import ADVICE, Upload, catch_up, may_wait, sender, while_connected
 from bot.api.operation import Right, Tool
 from bot.api.operator import Operator
 from bot.api.rpc.server import SMALL, Run, has_right
@@ -101,9 +101,10 @@ class McpEndpoint:
     ) -> Any:
         seconds = self.settings.deadline / 1000
         try:
-            async with asyncio.timeout(seconds):
+            async with asyncio.timeout(seconds) as deadline:
                 work = self.run(tool, self._grant(request), arguments)
-                result = await while_connected(receive, work)
+                with may_wait(arguments, request.scope, deadline):
+                    result = await while_connected(receive, work)
             self._grant(request)  # the token may have been revoked meanwhile
             return result
         except Refused as refused:

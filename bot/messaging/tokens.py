@@ -35,6 +35,7 @@ class Grants:
         self.changed = Notifier()
         self._history = history
         self._grants: dict[str, Grant] = {}
+        self._named: dict[str, Grant] = {}
         self._known: set[str] = set()
         self._applied = START
 
@@ -50,9 +51,10 @@ class Grants:
         if index <= self._applied:
             return
         if change.grant is None:
-            self._grants.pop(change.digest, None)
+            if revoked := self._grants.pop(change.digest, None):
+                del self._named[revoked.name]
         elif change.digest not in self._known and not self.named(change.grant.name):
-            self._grants[change.digest] = change.grant
+            self._grants[change.digest] = self._named[change.grant.name] = change.grant
         self._known.add(change.digest)
         self._applied = index
         self.changed.ring()
@@ -61,7 +63,7 @@ class Grants:
         return sorted(self._grants.values(), key=lambda grant: grant.name)
 
     def named(self, name: str) -> Grant | None:
-        return next((one for one in self._grants.values() if one.name == name), None)
+        return self._named.get(name)
 
 
 class Tokens(Grants):

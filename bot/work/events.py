@@ -6,9 +6,11 @@ from functools import partial
 from bot.frozen import dataclass
 from bot.record.link import Link
 from bot.state.events import Transition
+from bot.state.feature_tables.claims import taken
 from bot.vocabulary import IssueId, RepoId
 from bot.work.changes import affected, changed, shape, touched
-from bot.work.status import Dependency, Work, for_readers
+from bot.work.order import is_backlog
+from bot.work.status import STATUS_OF, Dependency, Status, Why, Work, for_readers
 
 Path = tuple[IssueId, Link]
 """A blocker, and the link by which an item or its ancestor depends on it."""
@@ -35,6 +37,19 @@ class Blocking:
 
 
 @dataclass(frozen=True, slots=True)
+class Opening:
+    """``item`` becomes ready for viewers who see all of ``repos``, and no whole group of ``unless_all``.
+
+    ``other``: the blocker, part, pull request or parent that stood in its way, if any.
+    """
+
+    item: IssueId
+    other: IssueId | None
+    repos: Repos
+    unless_all: tuple[Repos, ...]
+
+
+@dataclass(frozen=True, slots=True)
 class WorkStep:
     """The model before and after, for a viewer who sees everything. ``items``: from :func:`affected`, sorted."""
 
@@ -54,6 +69,19 @@ class WorkStep:
                 yield Blocking(item, path[0], path in after, repos[path], others)
                 present ^= {path}
 
+    def openings(self) -> Iterator[Opening]:
+        """At most one of those for an item is for each viewer."""
+        for item in self.items:
+            if not is_backlog(item, self.after) or taken(item, self.after.state):
+                continue
+            groups = {repos for _, repos in _obstacles(item, self.after, self.before)}
+            if not all(groups):
+                continue
+            for other, repos in _obstacles(item, self.before, self.after):
+                if not any(group <= repos for group in groups):
+                    yield Opening(item, other, repos, tuple(sorted(groups, key=sorted)))
+                    groups.add(repos)
+
 
 _LAST: list[tuple[Transition, WorkStep]] = []
 
@@ -66,6 +94,23 @@ def work_step(step: Transition) -> WorkStep:
         items = dict(sorted(affected(seeds, partial(shape, work=before), after).items()))
         _LAST[:] = [(step, WorkStep(before, after, items))]
     return _LAST[0][1]
+
+
+def _obstacles(item: IssueId, work: Work, other: Work) -> list[tuple[IssueId | None, Repos]]:
+    """Why ``item`` is not ready, each with the further repositories that a viewer must see to know of it."""
+    if not is_backlog(item, work):
+        return [(None, frozenset())]
+    obstacles: list[tuple[IssueId, Repos]] = []
+    for reason in work.standing(item).reasons:
+        if reason.taken or not reason.items:
+            return [(None, frozenset())]
+        if reason.why is Why.PARENT_DROPPED:
+            obstacles += ((up, frozenset(_between(item, up, work))) for up in reason.items)
+        elif STATUS_OF[reason.why] is not Status.BLOCKED:
+            obstacles += ((named, frozenset({named.repo})) for named in reason.items)
+    obstacles += ((blocker, repos) for (blocker, _), repos in _paths(item, work, other).items())
+    obstacles.sort(key=lambda pair: (pair[0], sorted(pair[1])))
+    return [(named, repos - {item.repo}) for named, repos in obstacles]
 
 
 def _paths(item: IssueId, work: Work, other: Work) -> dict[Path, Repos]:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from time import monotonic
 from typing import Any, NamedTuple, is_typeddict
 
+from bot.api.arguments import wait_of
 from bot.api.operation import Operation, Params, Result
 from bot.config.messaging import INSTANCE_HEADER
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
@@ -67,11 +68,12 @@ class Caller(ABC):
         request = jsonrpc.packed(
             {"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params}
         )
+        seconds = self.seconds + wait_of(params)
         try:
-            async with asyncio.timeout(self.seconds):
+            async with asyncio.timeout(seconds):
                 return await self._tries(operation, *request)
         except TimeoutError:
-            late = f"ecos at {self.address.url} did not answer within {self.seconds:g} s"
+            late = f"ecos at {self.address.url} did not answer within {seconds:g} s"
             raise Outage(late) from None
 
     async def _tries(

@@ -8,8 +8,9 @@ from typing import Any
 
 from starlette.requests import Request
 from starlette.responses import Response
+from starlette.types import Scope
 
-from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
+from bot.api.http import ADVICE, Upload, catch_up, may_wait, sender, while_connected
 from bot.api.operation import Operation, Right
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
@@ -54,7 +55,7 @@ class Endpoint:
         status, sent, upload = 200, None, Upload(request.receive)
         try:
             seconds = _deadline(request) / 1000
-            async with asyncio.timeout(seconds):
+            async with asyncio.timeout(seconds) as deadline:
                 timeout = seconds / 2  # so that the caller hears why
                 grant = await sender(self._group, request, self._caller, timeout)
                 sent = await _document(
@@ -66,7 +67,8 @@ class Endpoint:
                 else:
                     await catch_up(self._group, request, timeout)
                 self._caller(request)
-                outcome = await while_connected(request.receive, self._outcome(grant, sent))
+                work = self._outcome(grant, sent, request.scope, deadline)
+                outcome = await while_connected(request.receive, work)
             self._caller(request)  # the token may have been revoked meanwhile
         except _NotJson:
             outcome = _error(jsonrpc.NOT_JSON, "the body is not JSON")
@@ -84,7 +86,9 @@ class Endpoint:
         body, headers = jsonrpc.packed({"jsonrpc": "2.0", "id": number, **outcome}, zipped=zipped)
         return Response(body, status, headers | ADVICE.get(status, {}))
 
-    async def _outcome(self, grant: Grant, sent: Any) -> dict[str, Any]:
+    async def _outcome(
+        self, grant: Grant, sent: Any, scope: Scope, deadline: asyncio.Timeout
+    ) -> dict[str, Any]:
         if not _is_request(sent):
             return _error(
                 jsonrpc.INVALID, 'send one object with "jsonrpc": "2.0", "id" and "method"'
@@ -99,7 +103,8 @@ class Endpoint:
         except ValueError as error:
             return _error(jsonrpc.WRONG_PARAMS, f"wrong params: {str(error)[:200]}")
         try:
-            return {"result": await self._run(operation, grant, params)}
+            with may_wait(params, scope, deadline):
+                return {"result": await self._run(operation, grant, params)}
         except UserMistake as mistake:
             return _error(jsonrpc.MISTAKE, str(mistake))
         except Outage as outage:

@@ -125,8 +125,15 @@ def _text_lines(result: Result) -> Iterator[str]:
         yield _ranked(result)
     if result["ok"] and "until" in result:
         yield f"Without a sign of life, the claim ends at {minute(result['until'])}."
+    yield from _overlaps(result)
     if result.get("next"):
         yield f"Next best: {_ranked(result['next'])}"
+
+
+def _overlaps(claim: Result) -> Iterator[str]:
+    for overlap in claim.get("overlaps", ()):
+        paths = ", ".join(overlap["paths"])
+        yield f"  {overlap['holder']} also changes {paths} for {overlap['item']}"
 
 
 def _ready_table(result: Result) -> None:
@@ -156,7 +163,10 @@ def _ready(result: Result) -> Iterator[str]:
 
 
 def _inbox(result: Result) -> Iterator[str]:
-    yield from [*map(_status, result["claims"])] or ["You hold no claims."]
+    for claim in result["claims"]:
+        yield from (_status(claim), *_overlaps(claim))
+    if not result["claims"]:
+        yield "You hold no claims."
     for one in result.get("offers", ()):
         yield f"{one['item']}  {_title(one)}  offered to you until {minute(one['offered_until'])}"
     yield from [*map(_event, result["events"])] or ["Nothing new."]

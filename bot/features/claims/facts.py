@@ -2,6 +2,7 @@
 
 from enum import StrEnum
 
+from bot.features.claims.paths import PATHS
 from bot.features.claims.teams.offers import OFFERS
 from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
@@ -32,6 +33,8 @@ class Note:
 
 
 NOTES = FeatureTable("notes", IssueId, tuple[Note, ...], carried=lambda old, new: old + (new or ()))
+LAPSED = FeatureTable("lapsed", IssueId, Claim)
+"""A claim that expired, until somebody claims the issue or a person deals with it. Its holder may take it back."""
 
 
 class End(StrEnum):
@@ -48,9 +51,12 @@ class End(StrEnum):
 
 @kind("item-claimed")
 class ItemClaimed(Fact):
+    """``token``: that of an expired claim which goes on."""
+
     item: IssueId
     holder: Holder
     lasting: Duration
+    token: Index | None = None
 
 
 @kind("claim-renewed")
@@ -131,7 +137,8 @@ class ConsentChanged(Fact):
 
 
 def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
-    CLAIMS.put(branch, fact.item, Claim(fact.holder, index, fact.lasting, now), index)
+    CLAIMS.put(branch, fact.item, Claim(fact.holder, fact.token or index, fact.lasting, now), index)
+    LAPSED.discard(branch, fact.item)
     OFFERS.drop(branch, fact.item, index)
     if not fact.holder.agent:
         _own(branch, fact.item, fact.holder, True, index)
@@ -172,8 +179,16 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
             branch, fact.item, claim.holder, False, index
         )  # who gets help, or finished, stays assigned
     CLAIMS.drop(branch, fact.item, index)
+    PATHS.discard(branch, fact.item)
+    if claim and fact.end is End.EXPIRED:
+        LAPSED.put(branch, fact.item, claim, index)
     if fact.end is End.EXPIRED:
         LAPSES.put(branch, fact.item, LAPSES.of(branch).get(fact.item, 0) + 1, index)
+
+
+def _clear(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
+    LAPSES.drop(branch, fact.item, index)
+    LAPSED.discard(branch, fact.item)
 
 
 def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
@@ -209,7 +224,7 @@ FOLDS = (
     Fold(ClaimExtended, _extend),
     Fold(ClaimStaged, _stage),
     Fold(ClaimEnded, _end),
-    Fold(LapsesCleared, lambda branch, fact, index, now: LAPSES.drop(branch, fact.item, index)),
+    Fold(LapsesCleared, _clear),
     Fold(NoteAdded, _note),
     Fold(NotesCopied, _copy),
     Fold(HolderAddressed, lambda *_: None),

@@ -29,7 +29,7 @@ READS = Effect.READS
 
 READY = Tool("work.ready", types.Ready, types.ReadyList, lambda bot: _tools(bot).ready, READS)
 NEXT = Tool("work.next", types.Next, types.NextOutcome, lambda bot: _tools(bot).next)
-CLAIM = Tool("work.claim", types.Claim, Outcome, lambda bot: _tools(bot).claim)
+CLAIM = Tool("work.claim", types.Claim, Outcome, lambda bot: _tools(bot).claim_with_paths)
 CONTEXT = Tool("work.context", types.Context, JsonObject, lambda bot: _tools(bot).context, READS)
 NOTE = Tool("work.note", types.Note, Outcome, lambda bot: _tools(bot).note)
 DISCOVERED = Tool("work.discovered", types.Discovered, Outcome, lambda bot: _tools(bot).discovered)

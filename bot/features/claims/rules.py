@@ -5,6 +5,7 @@ A claim lasts until an entry of the log ends it. So a late act is refused only i
 
 from bot.features.claims import filing
 from bot.features.claims.facts import (
+    LAPSED,
     NOTES,
     AgentRegistered,
     ClaimEnded,
@@ -98,6 +99,20 @@ def holds(call: WorkCalled, claim: Claim | None) -> bool:
     return claim is not None and claim.holder.has_name_of(call.by) and claim.token == call.token
 
 
+def lapsed(call: WorkCalled, state: State) -> Claim | None:
+    """The expired claim that has the call's token, if nobody has claimed the issue since."""
+    claim = LAPSED.of(state).get(call.item)
+    return claim if holds(call, claim) else None
+
+
+def _resumed(call: WorkCalled, state: State) -> tuple[Fact, ...] | Reason:
+    """The token stays valid, since nobody had another in between. The lapse still counts."""
+    claim = lapsed(call, state)
+    if claim is None or _obstacle(call, state, person=False):
+        return Reason.NOT_HOLDER
+    return (ItemClaimed(call.item, call.by, call.lasting or claim.lasting, claim.token),)
+
+
 def _facts(
     call: WorkCalled, state: State, now: Instant, maintainer: bool
 ) -> tuple[Fact, ...] | Reason:
@@ -105,7 +120,7 @@ def _facts(
     held, person = holds(call, claim), _is_person(call)
     cleared = (LapsesCleared(item),) if person and item in LAPSES.of(state) else ()
     if call.token is not None and not held:
-        return Reason.NOT_HOLDER
+        return _resumed(call, state) if call.verb is Verb.CLAIM else Reason.NOT_HOLDER
     match call.verb:
         case Verb.CLAIM:
             lasting = call.lasting or (FOR_PEOPLE if person else FOR_AGENTS)

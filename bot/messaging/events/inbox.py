@@ -19,7 +19,9 @@ from bot.state.feature_tables.claims import TERMINAL, Holder
 MOST = 50
 _ADVICE = {
     "ending": "Your claim was about to expire. Any call renews it.",
-    "expired": "Your claim expired: stop, or claim the issue again.",
+    "expired": "Your claim expired: `claim` with your token takes it back, if nobody else took it.",
+    "claim.edited": "The issue was edited: read `context` again.",
+    "claim.overlap": "Somebody else changes some of your paths: see `overlaps` in your claims.",
     "assigned": "Somebody was assigned on GitHub: stop work on it.",
     "removed": "A person ended your claim: stop work on it.",
     "unmerged": "The pull request was closed without a merge, which ended your claim.",
@@ -67,7 +69,7 @@ def brief(event: Event) -> dict[str, Any]:
     """Shorter than a CloudEvent, since a model reads it."""
     other = {"other": str(event.other), "other_state": event.other.state} if event.other else {}
     data = {name: value for name, value in event.data.items() if name != "holder"}
-    if advice := _ADVICE.get(str(data.get("status"))):
+    if advice := _ADVICE.get(str(data.get("status", event.type))):
         data["message"] = advice
     head = {"id": event.id, "time": timestamp(event.time), "type": event.type}
     return {**head, "item": str(event.item), **other, **data}

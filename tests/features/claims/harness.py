@@ -24,7 +24,7 @@ from bot.messaging.access import Access
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.store import Store
 from bot.messaging.group import Group
-from bot.messaging.tokens import OPERATOR
+from bot.messaging.tokens import OPERATOR, Grants
 from bot.operations import OPERATIONS
 from bot.record.clients import Grant
 from bot.record.policy import Agent, Policy
@@ -65,7 +65,9 @@ class AgentHarness(ReplicaHarness):
         with self._life._events.running():
             self._following = asyncio.create_task(self.sessions.documents.follow())
         self.log_calls = calls = Calls(self.replica, ports, self.salt)
-        self.claims = ClaimTools(calls, self.feed, partial(nearest, self.sessions))
+        self.claims = ClaimTools(
+            calls, self.feed, partial(nearest, self.sessions), Grants(self.history)
+        )
         self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
         sessions = SessionTools(calls, self.sessions, Group())
         parts = Parts(calls, self.claims, self.staffing, sessions)

@@ -4,7 +4,7 @@ from typing import Annotated, TypedDict
 
 from msgspec import Meta, Struct
 
-from bot.api.arguments import Arguments, Item, ItemRow, JsonObject, Option, Outcome
+from bot.api.arguments import LONGEST_WAIT, Arguments, Item, ItemRow, JsonObject, Option, Outcome
 
 Plan = Annotated[
     str,
@@ -55,6 +55,15 @@ class Next(Arguments, frozen=True):
     lasting: DurationText | None = None
     label: WithLabels = ()
     without_label: WithoutLabels = ()
+    wait: Annotated[
+        int,
+        Meta(
+            ge=0,
+            le=LONGEST_WAIT,
+            description="seconds to wait for one; below your client's timeout",
+        ),
+        Option("Wait so long for one.", "SECONDS"),
+    ] = 0
 
 
 class NextOutcome(Outcome, total=False):
@@ -65,11 +74,16 @@ class NextOutcome(Outcome, total=False):
 
 
 class Claim(Arguments, frozen=True):
-    """Claim an issue before you work on it. With your token: check that you still hold it."""
+    """Claim an issue before you work on it. With your token: check that you still hold it, or undo an expiry."""
 
     item: Item
     lasting: DurationText | None = None
     token: Token | None = None
+    paths: Annotated[
+        tuple[str, ...],
+        Meta(description="files or folders that you change, to hear of overlaps"),
+        Option("A file or folder that you change, to hear of overlaps.", "PATH", "--path"),
+    ] = ()
 
 
 class Context(Arguments, frozen=True):

@@ -13,6 +13,7 @@ from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.waiting import WaitingCalls
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
@@ -37,6 +38,7 @@ class Backlog:
 
     def __init__(self) -> None:
         self._boards: dict[frozenset[RepoId], Board] = {}
+        self.waiting = WaitingCalls()
         self._asked = Counter[IssueId]()
         self._released: dict[str, deque[IssueId]] = {}
 
@@ -82,6 +84,7 @@ class Backlog:
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Note what may have changed, and what agents give back, at whichever member."""
+        self.waiting.folded(payload)
         if self._boards and (named := [*touched(before, payload)]):
             for sees, board in [*self._boards.items()]:
                 board.touched.update(named)
@@ -104,6 +107,7 @@ class Backlog:
             self._asked[item] -= 1
             if not self._asked[item]:
                 del self._asked[item]
+                self.waiting.wake()  # it may still be ready
 
 
 async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.ReadyList:

@@ -4,14 +4,22 @@ from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import offered, offers_to
+from bot.features.claims.tools.overlaps import overlaps
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.inbox import unread
+from bot.state.feature_tables.claims import Claim
+from bot.vocabulary import IssueId
 
 
 async def inbox(feed: Feed, caller: Caller, asked: tools.Inbox) -> tools.InboxContents:
     events, more = await unread(feed, caller.access, caller.ports.log, caller.grant, asked.after)
-    claims: list[ItemRow] = [
-        {**caller.status(item), "token": claim.token} for item, claim in caller.claims().items()
-    ]
+    claims = [_row(caller, item, claim) for item, claim in caller.claims().items()]
     offers = [await offered(caller, item) for item in offers_to(caller)]
     return {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
+
+
+def _row(caller: Caller, item: IssueId, claim: Claim) -> ItemRow:
+    row: ItemRow = {**caller.status(item), "token": claim.token}
+    if overlapped := overlaps(caller, item):
+        row["overlaps"] = overlapped
+    return row

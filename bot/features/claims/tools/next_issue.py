@@ -1,33 +1,79 @@
-"""The tool ``next``: claims the best issue that is ready."""
+"""The tool ``next``: claims the best issue that is ready, or waits for one."""
 
-from collections.abc import Awaitable, Callable
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping
 from typing import cast
 
 from bot.api.arguments import Outcome
-from bot.api.caller import Caller
+from bot.api.caller import Caller, caller_of
+from bot.errors import Outage, UserMistake
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, scope
 from bot.features.claims.tools.durations import duration_of
+from bot.features.claims.tools.waiting import PAUSE
+from bot.messaging.tokens import Grants
+from bot.record.clients import Grant
+from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import Duration, IssueId
 from bot.work.order import Selection
 
 Take = Callable[[Caller, IssueId, Duration | None], Awaitable[Outcome | WorkRefused]]
+Renew = Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
+
+RECHECK = 15.0
+"""Seconds after which a waiting call looks again unasked: roles on GitHub and the time change without an entry."""
 
 
 class NextIssue:
-    def __init__(self, backlog: Backlog, take: Take) -> None:
-        self._backlog, self._take = backlog, take
+    def __init__(self, backlog: Backlog, take: Take, renew: Renew, tokens: Grants) -> None:
+        self._backlog, self._take, self._renew, self._tokens = backlog, take, renew, tokens
 
     async def next(self, caller: Caller, asked: tools.Next) -> tools.NextOutcome:
+        token = self._tokens.named(caller.grant.name)
         (plan, wanted), lasting = await scope(caller, asked), duration_of(asked.lasting)
-        claimed = await self._claim_best(caller, plan, wanted, lasting)
-        return claimed or self._nothing_ready(caller, plan, wanted)
+        if claimed := await self._claim_best(caller, (plan, wanted), lasting, set()):
+            return claimed
+        if asked.wait:
+            return await self._wait(caller, asked, token)
+        return self._nothing_ready(caller, plan, wanted)
+
+    async def _wait(
+        self, caller: Caller, asked: tools.Next, token: Grant | None
+    ) -> tools.NextOutcome:
+        """Each look has the caller's present rights. What was refused is tried again only after a change."""
+        waiting, clock = self._backlog.waiting, asyncio.get_running_loop().time
+        end, recheck = clock() + asked.wait, clock() + RECHECK
+        within, lasting = await scope(caller, asked), duration_of(asked.lasting)
+        tried, changes = set[IssueId](), waiting.changes
+        with waiting.joined(caller.holder.agent) as turn:
+            while not waiting.closed:
+                rung, before = turn.rung, (caller.sees, caller.works)
+                caller = await caller_of(caller.grant, caller.access, caller.ports)
+                if (caller.sees, caller.works) != before:
+                    within = await scope(caller, asked)
+                if self._tokens.named(caller.grant.name) is not token:
+                    raise UserMistake("the token was revoked while this call waited")
+                if waiting.changes != changes or clock() >= recheck:
+                    tried, changes = set(), waiting.changes
+                if claimed := await self._claim_best(caller, within, lasting, tried):
+                    return claimed
+                if clock() >= end:
+                    return self._nothing_ready(caller, *within)
+                if clock() >= recheck:
+                    recheck = clock() + RECHECK
+                    await self._renew(caller.claims())
+                await turn.wait(rung, max(PAUSE, min(end, recheck) - clock()))
+        raise Outage("ecos stops, and nothing was claimed: call again")
 
     async def _claim_best(
-        self, caller: Caller, plan: IssueId | None, wanted: Selection, lasting: Duration | None
+        self,
+        caller: Caller,
+        within: tuple[IssueId | None, Selection],
+        lasting: Duration | None,
+        tried: set[IssueId],
     ) -> tools.NextOutcome | None:
-        tried = set[IssueId]()
+        plan, wanted = within
         while (best := self._backlog.best(caller, plan, wanted, tried)) is not None:
             tried.add(best.item)
             with self._backlog.asking(best.item):

@@ -11,7 +11,7 @@ from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.rules import act, forbidden, hindrances
+from bot.features.claims.rules import act, forbidden, hindrances, lapsed
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, ready
@@ -20,12 +20,15 @@ from bot.features.claims.tools.context import SessionsNear, context
 from bot.features.claims.tools.durations import MINUTE, duration_of
 from bot.features.claims.tools.inbox import inbox
 from bot.features.claims.tools.next_issue import NextIssue
+from bot.features.claims.tools.overlaps import claim_with_paths
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
+from bot.messaging.tokens import Grants
 from bot.state.feature_tables.claims import TERMINAL, Claim, deciding_pull
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
+from bot.work.status import Status
 from bot.work.texts import reasons_words
 
 MOST_CLAIMS = 20
@@ -38,12 +41,17 @@ SAME_NAME = (
 
 
 class ClaimTools:
-    def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear) -> None:
+    def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear, tokens: Grants) -> None:
         self._calls = ClaimCalls(calls)
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
         self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
-        self.next, self.inbox = NextIssue(self._backlog, self._take).next, partial(inbox, feed)
+        self.next, self.inbox = (
+            NextIssue(self._backlog, self._take, self.renew, tokens).next,
+            partial(inbox, feed),
+        )
+        self.claim_with_paths = partial(claim_with_paths, calls, self.claim)
+        self.stop_waiting = self._backlog.waiting.close
 
     async def renew(self, claims: Mapping[IssueId, Claim]) -> None:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
@@ -54,15 +62,16 @@ class ClaimTools:
 
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
         item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
-        if asked.token is not None:
-            renewal = WorkCalled(item, Verb.RENEW, caller.holder, Index(asked.token), lasting)
+        token = None if asked.token is None else Index(asked.token)
+        renewal = WorkCalled(item, Verb.RENEW, caller.holder, token, lasting)
+        if token and not lapsed(renewal, caller.state):
             return await self._answer(caller, renewal, "You still hold {}.")
         with self._backlog.asking(item):
-            result = await self._take(caller, item, lasting)
+            result = await self._take(caller, item, lasting, token)
         return await self._refused(caller, result) if isinstance(result, WorkRefused) else result
 
     async def _take(
-        self, caller: Caller, item: IssueId, lasting: Duration | None
+        self, caller: Caller, item: IssueId, lasting: Duration | None, token: Index | None = None
     ) -> Outcome | WorkRefused:
         others = [one for one, claim in caller.claims().items() if claim.until]
         of_agent = claims_of(caller.holder.agent, caller.state).values()
@@ -72,11 +81,11 @@ class ClaimTools:
             )
             raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; {where}")
         cause = await self._decide(
-            caller, WorkCalled(item, Verb.CLAIM, caller.holder, None, lasting)
+            caller, WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting)
         )
         if isinstance(cause, WorkRefused):
             return cause
-        token = self._calls.token(cause, item)
+        token = token or self._calls.token(cause, item)
         also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
         if notes := NOTES.of(caller.state).get(item):
             also += f" Notes from earlier work: {len(notes)}; `context` has them."
@@ -135,6 +144,10 @@ class ClaimTools:
         if not isinstance(done, WorkRefused):
             return success(message.format(caller.name(call.item)), caller.status(call.item))
         result = await self._refused(caller, done)
+        if lapsed(call, caller.state) and result["work_status"] == Status.READY:
+            result["message"] += (
+                " It expired: `claim` with your token takes it back. Then call again."
+            )
         if note and done.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
         return result

@@ -1,0 +1,61 @@
+"""The events that an issue became ready, that a claimed one was edited, and that the paths of two claims overlap."""
+
+from collections.abc import Iterator
+
+from bot.features.claims.paths import PATHS, PathsSet, neighbours, overlapping
+from bot.record.payload import Decided
+from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.feature_tables.claims import CLAIMS
+from bot.work.changes import touched
+from bot.work.events import work_step
+
+READY, EDITED, OVERLAP = "ready", "claim.edited", "claim.overlap"
+
+
+def _ready(step: Transition) -> Iterator[Change]:
+    """What an import brings is not new, and its links may still be unread."""
+    for opening in work_step(step).openings():
+        if opening.item.repo not in step.before.imports:
+            yield Change(
+                READY,
+                opening.item,
+                opening.other,
+                also=opening.repos,
+                unless_all=opening.unless_all,
+            )
+
+
+def _edited(step: Transition) -> Iterator[Change]:
+    claims = CLAIMS.of(step.after)
+    if not claims or step.before.items is step.after.items:
+        return
+    for item in sorted({item for item in touched(step.before, step.payload) if item in claims}):
+        old, new = step.before.items.get(item), step.after.items.get(item)
+        if old and new and (old.title, old.body) != (new.title, new.body):
+            holder = claims[item].holder
+            data: dict[str, Scalar] = {
+                "title": old.title != new.title,
+                "body": old.body != new.body,
+            }
+            yield Change(EDITED, item, data=data | {"holder": str(holder)}, inbox=holder.inbox)
+
+
+def _overlaps(step: Transition) -> Iterator[Change]:
+    """For the other holder, if more of its paths overlap than before. Who reports hears it in the answer."""
+    claims = CLAIMS.of(step.after)
+    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
+        if not isinstance(fact, PathsSet):
+            continue
+        earlier = PATHS.of(step.before).get(fact.item)
+        for item, paths in neighbours(fact.item, step.after):
+            shared, holder = overlapping(paths, fact.paths), claims[item].holder
+            if {*shared}.difference(overlapping(paths, earlier) if earlier else ()):
+                data = {"holder": str(holder), "by": str(claims[fact.item].holder)}
+                yield Change(OVERLAP, item, fact.item, data, inbox=holder.inbox)
+
+
+EVENTS = (
+    EventSource((EDITED,), _edited),
+    EventSource((OVERLAP,), _overlaps),
+    EventSource((READY,), _ready),
+)

@@ -1,0 +1,288 @@
+"""Waiting in ``next``, the news for holders, expired claims, paths, and instances."""
+
+import asyncio
+
+import pytest
+
+from bot.api.arguments import JsonObject
+from bot.errors import Outage, UserMistake
+from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.teams.model import AssignTasks
+from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Next, Note, Release
+from bot.features.claims.tools.service import MOST_CLAIMS
+from bot.features.claims.tools.waiting import MOST_OF_AGENT
+from bot.lab.sandbox import acts
+from bot.messaging.events.reader import Reader
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Grant
+from bot.record.payload import Received
+from bot.vocabulary import Permission
+from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.replica.harness import place
+
+CHORE = "WAZAA#31"
+WAITING = Next(repository="WAZAA", wait=600)
+
+
+@pytest.fixture
+def harness() -> AgentHarness:
+    harness = AgentHarness()
+    harness.says("tom", "WAZAA#29", "/ecos agent toms")
+    return harness
+
+
+def news(harness: AgentHarness, who: str) -> list[str]:
+    return [event.get("status", event["type"]) for event in harness.call(who, Inbox())["events"]]
+
+
+def held(harness: AgentHarness, who: str) -> list[str]:
+    claims = harness.call(who, Inbox())["claims"]
+    return [claim["item"].removeprefix("gerivdb/") for claim in claims]
+
+
+def claims_asked(harness: AgentHarness) -> int:
+    calls = (entry.inbound for entry in harness.payloads() if isinstance(entry, Received))
+    return sum(isinstance(call, WorkCalled) and call.verb is Verb.CLAIM for call in calls)
+
+
+def waiting(harness: AgentHarness, *names: str) -> list["asyncio.Task[JsonObject]"]:
+    """They wait, since a person has the only issue."""
+    harness.does(acts.Assign, "anna", CHORE, "anna")
+    calls = [harness.begin(name, WAITING) for name in names]
+    harness.wait(1_000)
+    assert not any(call.done() for call in calls)
+    return calls
+
+
+@pytest.mark.parametrize("change", ["opened", "unassigned", "unblocked", "released", "expired"])
+def test_next_returns_as_soon_as_something_is_ready(harness: AgentHarness, change: str) -> None:
+    chore, token = place(CHORE), None
+    if change == "unblocked":
+        harness.says("anna", CHORE, "Depends on FLUENCE#20")
+    elif change in ("released", "expired"):
+        token = harness.call("bob", Claim(CHORE, "8m"))["token"]
+    else:
+        harness.does(acts.Assign, "anna", CHORE, "anna")
+    call = harness.begin("ada", WAITING)
+    harness.wait(8 * MINUTE - 2_000)
+    assert not call.done()
+
+    if change == "opened":
+        harness.open("anna", "WAZAA", "New")
+    elif change == "unassigned":
+        harness.act(acts.Unassign("anna", chore.repo, chore.number, "anna"))
+    elif change == "unblocked":
+        harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+    elif change == "released":
+        harness.call("bob", Release(CHORE, token))
+    harness.wait(1_500 if change != "expired" else 5_000)
+
+    assert call.result()["holder"] == "ada"
+
+
+def test_a_wait_ends_in_time_and_keeps_the_claims_alive(harness: AgentHarness) -> None:
+    harness.call("ada", Claim(CHORE, "2m"))
+    start = harness.now
+
+    assert harness.call("ada", WAITING)["reason"] == "nothing-ready"
+    assert 10 * MINUTE <= harness.now - start < 11 * MINUTE
+    assert harness.status(CHORE) == "claimed ada"
+
+
+def test_one_new_issue_goes_to_the_longest_waiting_with_one_claim(harness: AgentHarness) -> None:
+    names = ("ada", "bob", "toms", "reno")
+    first, *rest = waiting(harness, *(f"{name}/{nth}" for nth in range(50) for name in names))
+    item = harness.open("anna", "WAZAA", "New")
+    harness.wait(5_000)
+
+    assert first.result()["item"] == f"gerivdb/{item}"
+    assert not any(call.done() for call in rest)
+    assert claims_asked(harness) == 1
+
+
+def test_who_left_claims_nothing(harness: AgentHarness) -> None:
+    gone, stays = waiting(harness, "ada", "bob")
+    gone.cancel()
+    harness.open("anna", "WAZAA", "New")
+
+    assert harness.result(stays)["holder"] == "bob"
+    assert held(harness, "ada") == []
+
+
+def test_rights_that_change_during_the_wait_count(harness: AgentHarness) -> None:
+    (call,), repo = waiting(harness, "toms"), place(CHORE).repo
+    harness.act(acts.SetRole("anna", repo, "tom", Permission.READ))
+    harness.wait(2 * MINUTE)
+    harness.open("anna", "WAZAA", "New")
+    harness.wait(2 * MINUTE)
+    assert not call.done()
+    harness.act(acts.SetRole("anna", repo, "tom", Permission.WRITE))
+    harness.wait(2 * MINUTE)
+    assert call.result()["holder"] == "toms"
+
+    call = harness.begin("toms", WAITING)
+    harness.says("tom", "WAZAA#29", "/ecos agent toms --stop")
+    with pytest.raises(UserMistake, match="has to comment"):
+        call.result()
+
+
+def test_an_agent_has_only_so_many_waiting_calls(harness: AgentHarness) -> None:
+    waiting(harness, *(f"ada/{nth}" for nth in range(MOST_OF_AGENT)))
+
+    with pytest.raises(Outage, match="wait already"):
+        harness.call("ada/more", WAITING)
+    assert not harness.call("bob", Next(repository="WAZAA", wait=1))["ok"]
+
+
+def became_ready(harness: AgentHarness, grant: Grant, item: str) -> list[str | None]:
+    """For each event, what had stood in the way."""
+    while harness.feed.behind:
+        harness.feed._advance()
+    reader = Reader(harness.feed, harness._runner.access, grant, frozenset({"ready"}))
+    events = []
+    while page := harness.run(reader.read()):
+        events += [event for event in page if str(event.item) == f"gerivdb/{item}"]
+    return [event.other and str(event.other).removeprefix("gerivdb/") for event in events]
+
+
+def test_ready_is_an_event_each_time_and_as_the_reader_sees_it(harness: AgentHarness) -> None:
+    item = harness.open("anna", "WAZAA", "New", "Depends on FLUENCE#20")
+    harness.says("anna", "Vault#7", f"Needed-By: gerivdb/{item}")
+    harness.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    assert became_ready(harness, Grant("ada", agent=True), item) == ["FLUENCE#20"]
+    assert became_ready(harness, OPERATOR, item) == []
+
+    harness.does(acts.CloseIssue, "anna", "Vault#7")
+    part = harness.open("anna", "WAZAA", "A part", f"Part of {item}")
+    harness.does(acts.CloseIssue, "anna", part)
+    harness.call("bob", Release(item, harness.call("bob", Claim(item))["token"]))
+
+    assert became_ready(harness, Grant("ada", agent=True), item) == ["FLUENCE#20", part, None]
+    assert became_ready(harness, OPERATOR, item) == ["Vault#7", part, None]
+    assert became_ready(harness, OPERATOR, part) == [None]
+    assert became_ready(harness, OPERATOR, CHORE) == []
+
+
+def test_the_holder_hears_of_an_edit_and_of_nothing_else(harness: AgentHarness) -> None:
+    harness.call("ada", Claim(CHORE))
+    harness.does(acts.AddLabel, "anna", CHORE, "P0")
+    harness.says("anna", CHORE, "Any news?")
+    assert news(harness, "ada") == ["claim.commented"]
+    harness.rewrite("anna", CHORE, "Do something else")
+    harness.settle()
+
+    (event,) = harness.call("ada", Inbox())["events"]
+    assert (event["type"], event["title"], event["body"]) == ("claim.edited", False, True)
+    assert news(harness, "bob") == []
+
+
+def test_context_tells_how_a_blocker_was_finished(harness: AgentHarness) -> None:
+    blocker = harness.open("anna", "WAZAA", "First")
+    harness.says("anna", CHORE, f"Depends on {blocker}")
+    token = harness.call("bob", Claim(blocker))["token"]
+    for text in ("Started", "The key is a UUID<!-- unseen -->"):
+        harness.call("bob", Note(blocker, text, token))
+    where = place(blocker)
+    pull = harness.act(acts.OpenPull("tom", where.repo, "A fix", f"Closes #{where.number}")).number
+    harness.settle()
+    assert "last_note" not in harness.call("ada", Context(CHORE))["blockers"][0]
+    harness.does(acts.MergePull, "anna", f"WAZAA#{pull}")
+
+    (told,) = harness.call("ada", Context(CHORE))["blockers"]
+    assert told["pull_request"] == f"gerivdb/WAZAA#{pull}"
+    note = told["last_note"]
+    assert (note["by"], note["origin"], note["text"]) == ("bob", "agent", "The key is a UUID")
+
+
+def test_an_expired_claim_goes_on_with_its_token(harness: AgentHarness) -> None:
+    token = harness.call("ada", Claim(CHORE, "10m"))["token"]
+    harness.wait(11 * MINUTE)
+    assert "takes it back" in harness.call("ada", Done(CHORE, token))["message"]
+    assert not harness.call("bob", Claim(CHORE, token=token))["ok"]
+
+    assert harness.call("ada", Claim(CHORE, token=token))["token"] == token
+    assert harness.call("ada", Release(CHORE, token))["ok"]
+    assert not harness.call("ada", Claim(CHORE, token=token))["ok"]
+
+
+@pytest.mark.parametrize("since", ["another had it", "blocked", "third time"])
+def test_an_expired_claim_does_not_always_go_on(harness: AgentHarness, since: str) -> None:
+    token = harness.call("ada", Claim(CHORE, "10m"))["token"]
+    harness.wait(11 * MINUTE)
+    if since == "another had it":
+        harness.call("bob", Release(CHORE, harness.call("bob", Claim(CHORE))["token"]))
+    elif since == "blocked":
+        harness.says("anna", CHORE, "Depends on FLUENCE#20")
+    else:
+        for _ in range(2):
+            assert harness.call("ada", Claim(CHORE, token=token))["ok"]
+            harness.wait(11 * MINUTE)
+
+    assert not harness.call("ada", Claim(CHORE, token=token))["ok"]
+
+
+def test_both_hear_of_an_overlap_in_their_own_words(harness: AgentHarness) -> None:
+    other = harness.open("anna", "WAZAA", "Other")
+    harness.settle()
+    own = harness.call("ada", Claim(CHORE, paths=("src/cache/*.py", "README.md")))["token"]
+    assert "overlaps" not in harness.call("bob", Claim("FLUENCE#20", paths=("README.md",)))
+    first = harness.call("bob", Claim(other, paths=("src/cache.py", "docs")))
+    assert ("overlaps" in first, news(harness, "ada")) == (False, [])
+
+    for more in ("docs", "tests"):
+        again = Claim(other, token=first["token"], paths=(".\\src\\cache\\key.py", more))
+        assert harness.call("bob", again)["overlaps"] == [
+            {"item": f"gerivdb/{CHORE}", "holder": "ada", "paths": ["src/cache/key.py"]}
+        ]
+    inbox = harness.call("ada", Inbox())
+    assert [(event["type"], event["by"]) for event in inbox["events"]] == [("claim.overlap", "bob")]
+    assert inbox["claims"][0]["overlaps"][0]["paths"] == ["src/cache"]
+
+    harness.call("ada", Release(CHORE, own))
+    harness.call("ada", Claim(CHORE))
+    assert "overlaps" not in harness.call("bob", Claim(other, token=first["token"]))
+
+
+@pytest.mark.parametrize(
+    "paths", [("/etc",), ("C:\\a",), ("a/../b",), ("",), ("a\nb",), ("\ud83d",), (*map(str, range(101)),)]
+)
+def test_wrong_paths_claim_nothing(harness: AgentHarness, paths: tuple[str, ...]) -> None:
+    with pytest.raises(UserMistake, match="nothing was done"):
+        harness.call("ada", Claim(CHORE, paths=paths))
+    assert harness.status(CHORE) == "free"
+
+
+def test_each_instance_has_its_own_claims_and_inbox(harness: AgentHarness) -> None:
+    harness.call("ada/left", Claim(CHORE))
+    harness.call("ada/right", Claim("FLUENCE#20"))
+    assert harness.call("ada/right", Claim(CHORE))["instance"] == "left"
+    assert "instance" not in harness.call("bob", Claim(CHORE))
+    assert [held(harness, who) for who in ("ada/left", "ada")] == [[CHORE], []]
+    for _ in range(2):
+        harness.wait(40 * MINUTE)
+        assert (news(harness, "ada/right"), news(harness, "ada")) == ([], [])
+
+    assert (harness.status(CHORE), harness.status("FLUENCE#20")) == ("free", "claimed ada")
+    assert news(harness, "ada/left") == ["ending", "expired"]
+
+
+def test_a_claim_moves_to_the_instance_that_uses_its_token(harness: AgentHarness) -> None:
+    token = harness.call("ada", Claim(CHORE))["token"]
+    assert not harness.call("ada/new", Release(CHORE))["ok"]
+    assert not harness.call("bob/new", Note(CHORE, "Mine", token))["ok"]
+
+    assert harness.call("ada/new", Note(CHORE, "In a worktree now", token))["ok"]
+    assert [held(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
+
+
+def test_offers_limits_and_consent_stay_the_agent_s(harness: AgentHarness) -> None:
+    harness.staff(AssignTasks(apply=True))
+    assert news(harness, "ada/left") == news(harness, "ada/right") == ["offer.changed"]
+    items = [harness.open("anna", "WAZAA", f"Step {nth}") for nth in range(MOST_CLAIMS)]
+    harness.settle()
+    assert all(harness.call(f"toms/{nth}", Claim(item))["ok"] for nth, item in enumerate(items))
+    with pytest.raises(UserMistake, match="other instances"):
+        harness.call("toms/more", Claim(CHORE))
+
+    harness.says("tom", "WAZAA#29", "/ecos agent toms --stop")
+    assert {*map(harness.status, items)} == {"free"}
