@@ -244,7 +244,8 @@ def test_both_hear_of_an_overlap_in_their_own_words(harness: AgentHarness) -> No
 
 
 @pytest.mark.parametrize(
-    "paths", [("/etc",), ("C:\\a",), ("a/../b",), ("",), ("a\nb",), ("\ud83d",), (*map(str, range(101)),)]
+    "paths",
+    [("/etc",), ("C:\\a",), ("a/../b",), ("",), ("a\nb",), ("\ud83d",), (*map(str, range(101)),)],
 )
 def test_wrong_paths_claim_nothing(harness: AgentHarness, paths: tuple[str, ...]) -> None:
     with pytest.raises(UserMistake, match="nothing was done"):

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field
 from itertools import islice
+from typing import cast
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
@@ -11,6 +12,7 @@ from bot.api.fitting import fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.finished import how_finished
 from bot.github import listing, reader
 from bot.github.listing import CommentRead
 from bot.github.port import Call
@@ -63,7 +65,10 @@ class _Collector:
     async def items(self, name: str, items: Iterable[IssueId]) -> list[JsonObject]:
         listed = [*dict.fromkeys(items)]
         self.left_out[name] = len(listed[MOST:])
-        return [await self.item(one) for one in listed[:MOST]]
+        entries = [await self.item(one) for one in listed[:MOST]]
+        for entry, item in zip(entries, listed if name == "blockers" else (), strict=False):
+            entry |= await how_finished(self.caller, item)
+        return entries
 
     async def decisions(self, item: IssueId) -> list[JsonObject]:
         """The comments, the newest first, without those of ecos and mere commands."""
@@ -101,7 +106,9 @@ class _Collector:
         return found
 
 
-async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) -> JsonObject:
+async def context(
+    sessions: SessionsNear, caller: Caller, asked: tools.Context
+) -> tools.ContextReport:
     item, state, collect = caller.item(asked.item), caller.state, _Collector(caller)
     ends = (
         (link, other_end(link, item))
@@ -134,4 +141,4 @@ async def context(sessions: SessionsNear, caller: Caller, asked: tools.Context) 
     }
     collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
-    return fitted(result, asked.size, LISTS, ("text", "title"))
+    return cast("tools.ContextReport", fitted(result, asked.size, LISTS, ("text", "title")))

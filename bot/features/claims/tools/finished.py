@@ -8,6 +8,9 @@ from bot.state.feature_tables.claims import deciding_pull
 from bot.vocabulary import IssueId
 from bot.work.status import ending
 
+SHOWN = 1_000
+"""Characters of a note, so that long ones leave room for all blockers. The blocker's own context has the rest."""
+
 
 async def how_finished(caller: Caller, item: IssueId) -> JsonObject:
     """Nothing for an item that is open."""
@@ -20,5 +23,8 @@ async def how_finished(caller: Caller, item: IssueId) -> JsonObject:
     for note in reversed(NOTES.of(state).get(item, ())):
         if (words := caller.words(note.text)) is not None:
             passage = await caller.passage(words, note.by, item.repo)
-            return told | {"last_note": {**passage.row(), "at": timestamp(note.at)}}
+            row: JsonObject = {**passage.row(), "at": timestamp(note.at)}
+            if len(row["text"] or "") > SHOWN:
+                row |= {"text": row["text"][:SHOWN], "cut": True}
+            return told | {"last_note": row}
     return told
