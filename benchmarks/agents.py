@@ -13,21 +13,25 @@ import uvloop
 from benchmarks.harness import machine
 from benchmarks.harness.claimants import Caller, Table, measure
 from benchmarks.harness.process import Process, free_port, python
-from benchmarks.harness.report import Rows, spread
+from benchmarks.harness.report import Measures, Rows, spread
 from benchmarks.harness.size import Size
+from benchmarks.harness.waiting import measure_waiting
 from benchmarks.inputs import sandbox
+from benchmarks.inputs.delivery import Template, template
 from benchmarks.servers.backlog import REPOSITORIES, ready
 from bot.app import open_ledger
 from bot.config.folder import token_in
 from bot.config.settings import read_settings
 from bot.orchestrator.runtime.recovery import recover
 from bot.system.garbage_collector import resting_collector
+from bot.vocabulary import RepoName
 from bot.work.order import open_items, sort_out
 from bot.work.status import for_readers
 
 PACES = {"one a second": 1, "no pause": 0}
 AIMED = 100
 """The aim is for up to so many agents, so their paced rows run longer. Rows with more take long, and run once."""
+WAITING = 200
 SETTLE = 0.5
 """Seconds in which the bot does what follows the answers."""
 SQLITE = "SQLite, "
@@ -50,6 +54,10 @@ def run(size: Size) -> dict[str, Any]:
                 for _ in range(size.repetitions if count <= AIMED else 1):
                     uvloop.run(_compare(rows, agents[: 1 + count], bot, table, size))
             notes = {"all ask for one item": uvloop.run(_race(agents[1:]))}
+            deliveries = template(
+                sandbox.SECRET, there.places(RepoName(sandbox.SPEAKER, REPOSITORIES[0]))
+            )
+            notes["all wait for one item"] = uvloop.run(_waiting(agents, deliveries))
         notes["ranking_us_an_item"] = _ranking(read_settings(environment).ledger)
         floor = {"sync": machine.sync_latency(folder, size.syncs)}
     names = [one for one in rows.samples if not one.startswith(SQLITE)]
@@ -109,6 +117,12 @@ async def _race(agents: Sequence[Caller]) -> dict[str, float]:
         "got_it": sum(one["ok"] for one in answers),
         "refused_connections": _disconnect(agents),
     }
+
+
+async def _waiting(callers: Sequence[Caller], deliveries: Template) -> Measures:
+    holder, *agents = callers[: 1 + WAITING]
+    measures = await measure_waiting(holder, agents, f"{REPOSITORIES[1]}#8", deliveries)
+    return {**measures, "refused_connections": _disconnect(callers)}
 
 
 def _disconnect(agents: Sequence[Caller]) -> int:

@@ -69,10 +69,10 @@ class Town:
             "NO_PROXY": os.environ.get("NO_PROXY", "127.0.0.1"),
         }
 
-    def places(self) -> dict[str, Any]:
+    def places(self, name: RepoName = REPO) -> dict[str, Any]:
         """The ids that a payload must contain to match this GitHub."""
         store = self.world.store
-        repo = store.repository_named(REPO)
+        repo = store.repository_named(name)
         owner = store.user_named(SPEAKER)
         assert repo is not None
         assert owner is not None

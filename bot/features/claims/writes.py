@@ -59,7 +59,8 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
         was, now = before.get(item), after.get(item)
         if item not in changes.after.items:
             continue
-        if (was and was.holder) != (now and now.holder) or item in changes.again:
+        same = was.holder.has_name_of(now.holder) if was and now else was is now
+        if not same or item in changes.again:
             for holder in (one.holder for one in (was, now) if one):
                 yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
         elif was and now and now.stage is Stage.DONE and now != was:

@@ -110,6 +110,8 @@ class ContextEntry(TypedDict, total=False):
     title: str | None
     text: str | None
     cut: bool
+    pull_request: str
+    last_note: JsonObject
 
 
 class ContextReport(ItemRow, total=False):

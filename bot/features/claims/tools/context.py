@@ -67,7 +67,7 @@ class _Collector:
         self.left_out[name] = len(listed[MOST:])
         entries = [await self.item(one) for one in listed[:MOST]]
         for entry, item in zip(entries, listed if name == "blockers" else (), strict=False):
-            entry |= await how_finished(self.caller, item)
+            entry.update(await how_finished(self.caller, item))
         return entries
 
     async def decisions(self, item: IssueId) -> list[JsonObject]:

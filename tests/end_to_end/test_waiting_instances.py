@@ -1,0 +1,83 @@
+"""Instances and waiting calls with a running bot: over the terminal, ``/rpc`` and MCP by HTTP."""
+
+import asyncio
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+from bot.cli.client.worktree import worktree_name
+from bot.running import Running
+from tests.cli.living import lived_in, sandbox, settled
+from tests.end_to_end.process import ecos, until
+
+pytestmark = pytest.mark.anyio
+
+
+async def call(bot: Running, path: str, token: str, tool: str, **arguments: Any) -> Any:
+    named = {"method": "tools/call", "params": {"name": tool, "arguments": arguments}}
+    sent = named if path == "mcp" else {"method": f"work.{tool}", "params": arguments}
+    headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
+    async with httpx.AsyncClient(headers=headers, timeout=None, trust_env=False) as web:
+        answer = await web.post(f"{bot.url}/{path}", json={"jsonrpc": "2.0", "id": 1, **sent})
+    result = answer.json().get("result") or answer.json()["error"]
+    return result.get("structuredContent", result)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("path", ["rpc", "mcp"])
+async def test_instances_wait_leave_and_are_stopped(tmp_path: Path, path: str) -> None:
+    async def waiting(secret: str) -> "asyncio.Task[Any]":
+        task = asyncio.create_task(call(bot, path, secret, "next", wait=600))
+        await until(lambda: bool(turns) or task.done())
+        return task
+
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as bot:
+            await settled(life, bot)
+            add = ("agent", "add", "a")
+            token = (await ecos(life.environment, *add, "--repositories=FLUENCE"))[1].strip()
+            turns = bot.bot.claims._backlog.waiting._turns
+            first = await call(bot, path, f"{token}.left", "next")
+            while (await call(bot, path, f"{token}.rest", "next"))["ok"]:
+                pass
+            assert "no name" in (await call(bot, "rpc", f"{token}.a/b", "inbox"))["message"]
+            right = {**life.environment, "ECOS_TOKEN": f"{token}.right"}
+            assert "no claims" in (await ecos(right, "inbox"))[1]
+            late = await ecos({**right, "ECOS_REQUEST_DEADLINE": "2"}, "next", "--wait", "3")
+            assert "Nothing is ready" in late[1]
+
+            (await waiting(f"{token}.gone")).cancel()
+            await until(lambda: not turns)
+            served = await waiting(f"{token}.right")
+            await ecos(life.environment, "release", first["item"])
+            assert (await served)["instance"] == "right"
+
+            revoked = await waiting(token)
+            await ecos(life.environment, "token", "revoke", "a")
+            assert "revoked" in (await revoked)["message"]
+            stopped = await waiting((await ecos(life.environment, *add))[1].strip())
+        assert "ecos stops" in (await stopped)["message"]
+
+
+def test_a_linked_worktree_names_the_instance(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "api/.git").mkdir(parents=True)
+    folders = {
+        "api/left": "../.git/worktrees/left",
+        "api/left/vendor": "../../.git/worktrees/left/modules/vendor",
+        "other": f"{tmp_path}/web/.git/worktrees/left",
+    }
+    for folder, target in folders.items():
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / ".git").write_text(f"gitdir: {target}\n", "utf-8")
+    names = []
+    for folder in ("api", *folders):
+        monkeypatch.chdir(tmp_path / folder)
+        names.append(worktree_name())
+
+    main, left, submodule, other = names
+    assert (main, left[:5], submodule) == ("", "left-", left)
+    assert other not in ("", left)
