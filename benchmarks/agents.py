@@ -38,7 +38,12 @@ SQLITE = "SQLite, "
 
 
 def run(size: Size) -> dict[str, Any]:
-    rows, there, port, api = Rows(), sandbox.found(sandbox.private_key()), free_port(), free_port()
+    rows, there, port, api = (
+        Rows(),
+        sandbox.found(sandbox.private_key(), empty=REPOSITORIES),
+        free_port(),
+        free_port(),
+    )
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
         folder = Path(name)
         (folder / "key").write_text(there.key, "ascii")
@@ -121,7 +126,7 @@ async def _race(agents: Sequence[Caller]) -> dict[str, float]:
 
 async def _waiting(callers: Sequence[Caller], deliveries: Template) -> Measures:
     holder, *agents = callers[: 1 + WAITING]
-    measures = await measure_waiting(holder, agents, f"{REPOSITORIES[1]}#8", deliveries)
+    measures = await measure_waiting(holder, agents, f"{REPOSITORIES[1]}#1", deliveries)
     return {**measures, "refused_connections": _disconnect(callers)}
 
 

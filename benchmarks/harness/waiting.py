@@ -15,9 +15,9 @@ DELIVERIES = 20
 
 
 async def measure_waiting(
-    holder: Caller, agents: Sequence[Caller], item: str, deliveries: Template
+    holder: Caller, agents: Sequence[Caller], plan: str, deliveries: Template
 ) -> Measures:
-    """``item`` has no parts or blockers, so it is the only work for itself. Each who gets it releases it at once."""
+    """``holder`` takes all work for ``plan`` and releases one issue. Each who gets that releases it at once."""
     handovers, answers, released = list[float](), list[float](), [0.0]
 
     async def release(agent: Caller, token: int) -> None:
@@ -25,13 +25,15 @@ async def measure_waiting(
         await agent.release(item, token)
 
     async def wait(agent: Caller) -> None:
-        result = await agent.call("work.next", plan=item, wait=600)
+        result = await agent.call("work.next", plan=plan, wait=600)
         if result["ok"]:
             handovers.append((monotonic() - released[-1]) * 1000)
             await release(agent, result["token"])
 
-    first = await holder.call("work.claim", item=item)
-    assert first["ok"], first
+    first = await holder.call("work.next", plan=plan)
+    item = first["item"]
+    while (await holder.call("work.next", plan=plan))["ok"]:
+        pass
     async with asyncio.TaskGroup() as tasks:
         delivering = tasks.create_task(_deliver(holder.port, deliveries, answers))
         calls = [tasks.create_task(wait(agent)) for agent in agents]

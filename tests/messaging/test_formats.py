@@ -13,11 +13,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import UserMistake
+from bot.features.claims.paths import Paths, PathsReported, digest
 from bot.features.claims.teams.offers import Offer, OfferSet, StaffingChanged
 from bot.frozen import replace
 from bot.messaging.events.event import Event, all_types
 from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
 from bot.record.payload import Received
+from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Instant
 from tests.messaging.heard import events_in, sent
 from tests.messaging.test_events import close, written
@@ -48,6 +50,14 @@ def examples() -> list[Event]:
         ("tom", "WAZAA#29", "/ecos session create\n/ecos session close"),
     ):
         harness.say(by, where, text)
+        harness.wait(60_000)
+    harness.rewrite("anna", "WAZAA#31", "Another text")
+    other = harness.open("anna", "WAZAA", "Another chore")
+    harness.say("anna", other, "/ecos claim")
+    harness.wait(60_000)
+    for item, claim in sorted(CLAIMS.of(harness.state).items()):
+        paths = Paths(claim.token, harness.state.items[item].title, (digest(["src"]),))
+        harness.propose(Received(PathsReported(item, paths)), f"call:paths-{item.number}")
         harness.wait(60_000)
     last = {one.type: one for one in events_in(sent(harness))}
     return [
