@@ -51,6 +51,7 @@ def test_an_item_is_blocked_from_its_first_open_blocker_to_its_last() -> None:
         "unlinked DevTools#162 depends-on FLUENCE#20",
         "linked DevTools#162 depends-on Extension#1",
         "free DevTools#162 of WAZAA#31",
+        "ready DevTools#162 with WAZAA#31",
     ]
 
 

@@ -137,7 +137,8 @@ class ConsentChanged(Fact):
 
 
 def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
-    CLAIMS.put(branch, fact.item, Claim(fact.holder, fact.token or index, fact.lasting, now), index)
+    claim = Claim(fact.holder, fact.token or index, fact.lasting, now, began=now)
+    CLAIMS.put(branch, fact.item, claim, index)
     LAPSED.discard(branch, fact.item)
     OFFERS.drop(branch, fact.item, index)
     if not fact.holder.agent:
