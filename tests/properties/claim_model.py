@@ -31,6 +31,8 @@ class Issue:
     labelled: bool = False
     pull: str = ""
     open: bool = True
+    asked: bool = False
+    blocked: bool = False
     lapsed: Claim | None = None
 
     @property
@@ -99,6 +101,7 @@ def _called(issue: Issue, call: Call) -> Issue | None:
     if call.what == "elsewhere":
         return issue
     free = issue.open and not issue.holder and issue.lapses < 3
+    free = free and not (issue.asked or issue.blocked)
     if call.what == "claim":
         new = Claim(call.by, call.token or UNKNOWN, call.lasting, instance=call.instance)
         return replace(issue, claim=new, lapsed=None) if free else None
@@ -106,6 +109,9 @@ def _called(issue: Issue, call: Call) -> Issue | None:
         claim = issue.lapsed
     if claim is None or (claim.holder, claim.token) != (call.by, call.token):
         return None
+    if call.what in ("asked", "blocked"):
+        asked, blocked = call.what == "asked", call.what == "blocked"
+        return replace(issue, claim=None, asked=asked, blocked=blocked)
     claim = replace(claim, instance=call.instance, silent=0)
     ends = {"release": None, "done": replace(claim, done=True)}
     return replace(issue, claim=ends.get(call.what, claim), lapsed=None)
@@ -117,9 +123,11 @@ def _done(issue: Issue, deed: Deed) -> Issue:
     alive = _renewed(issue) if own else issue
     match deed.what:
         case "/ecos claim for 1h" if not issue.holder:
-            return replace(issue, claim=Claim(f"@{by}", UNKNOWN, 60), lapses=0)
+            return replace(issue, claim=Claim(f"@{by}", UNKNOWN, 60), lapses=0, asked=False)
         case "/ecos release" if claim is None:
-            return replace(issue, lapses=0)
+            return replace(issue, lapses=0, asked=False)
+        case "Any news?" if issue.asked:
+            return replace(issue, lapses=0, asked=False)
         case "/ecos release" if own or by == MAINTAINER:
             return replace(issue, claim=None)
         case "assign":

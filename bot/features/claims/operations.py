@@ -69,6 +69,14 @@ DISCOVERED = Tool(
 RELEASE = Tool(
     "work.release", types.Release, Outcome, lambda bot: _tools(bot).release, title="Release a claim"
 )
+BLOCK = Tool(
+    "work.block",
+    types.Block,
+    Outcome,
+    lambda bot: _tools(bot).holds.block,
+    title="Wait for a blocker",
+)
+ASK = Tool("work.ask", types.Ask, Outcome, lambda bot: _tools(bot).holds.ask, title="Ask a person")
 DONE = Tool(
     "work.done",
     types.Done,
