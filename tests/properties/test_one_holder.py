@@ -16,7 +16,6 @@ from bot.api.arguments import Arguments, JsonObject
 from bot.features.claims import activity, rules
 from bot.features.claims.facts import ClaimRenewed
 from bot.features.claims.tools import arguments as tools
-from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.replica import Replica

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Mapping
 from functools import partial
+from typing import cast
 
 from bot.api.arguments import Outcome, checked, success
 from bot.api.caller import Caller, claims_of
@@ -25,6 +26,7 @@ from bot.features.claims.tools.holds import HoldTools
 from bot.features.claims.tools.inbox import inbox
 from bot.features.claims.tools.next_issue import NextIssue
 from bot.features.claims.tools.overlaps import claim_with_paths
+from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
 from bot.messaging.tokens import Grants
@@ -74,8 +76,11 @@ class ClaimTools:
         if token and not lapsed(renewal, caller.state):
             return await self._answer(caller, renewal, "You still hold {}.")
         with self._backlog.asking(item):
+            row = await caller.titled(item)  # first, so that GitHub delays no token
             result = await self._take(caller, item, lasting, token)
-        return await self._refused(caller, result) if isinstance(result, WorkRefused) else result
+        if isinstance(result, WorkRefused):
+            return await self._refused(caller, result)
+        return cast("Outcome", {**row, **result})
 
     async def _take(
         self, caller: Caller, item: IssueId, lasting: Duration | None, token: Index | None = None
@@ -87,11 +92,13 @@ class ClaimTools:
                 "`inbox` lists them" if len(others) >= MOST_CLAIMS else "other instances have some"
             )
             raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; {where}")
-        pull = repairable(caller, item)
-        reasons_to_repair = flaws(pull, caller.state) if pull else []
-        cause = await self._decide(
-            caller, WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
-        )
+        async with self._backlog.screening.turn(caller):
+            if barred := await self._backlog.screening.refusal(caller, item):
+                return barred
+            pull = repairable(caller, item)
+            reasons_to_repair = flaws(pull, caller.state) if pull else []
+            call = WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
+            cause = await self._decide(caller, call)
         if isinstance(cause, WorkRefused):
             return cause
         token = token or self._calls.token(cause, item)
@@ -118,6 +125,8 @@ class ClaimTools:
 
     async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
+        if barred := await unreadable(caller, item):
+            return barred
         if asked.not_planned:
             if asked.pull_request or not note:
                 raise UserMistake(
