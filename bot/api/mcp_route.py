@@ -11,7 +11,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from bot.api.http import ADVICE, Upload, catch_up, sender, while_connected
+from bot.api.http import ADVICE, Upload, catch_up, may_wait, sender, while_connected
 from bot.api.mcp_request import McpRequest, ProtocolError, read_request
 from bot.api.mcp_server import McpServer, Peer, Reply, error_reply
 from bot.api.operation import Right, Tool
@@ -103,8 +103,9 @@ class McpEndpoint:
     async def _run(self, request: Request, tool: Tool[Any, Any], arguments: Any) -> Any:
         seconds = self.settings.deadline / 1000
         try:
-            async with asyncio.timeout(seconds):
-                result = await self.run(tool, self._grant(request), arguments)
+            async with asyncio.timeout(seconds) as deadline:
+                with may_wait(arguments, request.scope, deadline):
+                    result = await self.run(tool, self._grant(request), arguments)
             self._grant(request)  # the token may have been revoked meanwhile
             return result
         except Refused as refused:

@@ -18,6 +18,7 @@ class Claim:
     lasting: int
     silent: int = 0
     done: bool = False
+    instance: str = ""
 
 
 @dataclass(frozen=True)
@@ -32,6 +33,7 @@ class Issue:
     open: bool = True
     asked: bool = False
     blocked: bool = False
+    lapsed: Claim | None = None
 
     @property
     def holder(self) -> str:
@@ -53,6 +55,7 @@ class Call:
     token: int | None = None
     lasting: int = 0
     told: str = ""
+    instance: str = ""
 
 
 @dataclass(frozen=True)
@@ -77,12 +80,13 @@ def later(issue: Issue, minutes: int) -> Issue:
     if claim is None or issue.pull:
         return issue
     if claim.silent + minutes >= claim.lasting:
-        return replace(issue, claim=None, lapses=issue.lapses + 1)
+        return replace(issue, claim=None, lapses=issue.lapses + 1, lapsed=claim)
     return replace(issue, claim=replace(claim, silent=claim.silent + minutes))
 
 
 def _answered(issue: Issue, call: Call) -> set[Issue]:
-    alive = _renewed(issue) if issue.holder == call.by else issue
+    own = issue.claim and (issue.claim.holder, issue.claim.instance) == (call.by, call.instance)
+    alive = _renewed(issue) if own else issue
     after = _called(alive, call)
     if call.ok is None:
         return {issue, alive, after or alive}
@@ -96,18 +100,21 @@ def _called(issue: Issue, call: Call) -> Issue | None:
     claim = issue.claim
     if call.what == "elsewhere":
         return issue
+    free = issue.open and not issue.holder and issue.lapses < 3
+    free = free and not (issue.asked or issue.blocked)
     if call.what == "claim":
-        free = issue.open and not issue.holder and issue.lapses < 3
-        free = free and not (issue.asked or issue.blocked)
-        new = Claim(call.by, call.token or UNKNOWN, call.lasting)
-        return replace(issue, claim=new) if free else None
+        new = Claim(call.by, call.token or UNKNOWN, call.lasting, instance=call.instance)
+        return replace(issue, claim=new, lapsed=None) if free else None
+    if call.what == "check" and free and issue.lapses:
+        claim = issue.lapsed
     if claim is None or (claim.holder, claim.token) != (call.by, call.token):
         return None
     if call.what in ("asked", "blocked"):
         asked, blocked = call.what == "asked", call.what == "blocked"
         return replace(issue, claim=None, asked=asked, blocked=blocked)
+    claim = replace(claim, instance=call.instance, silent=0)
     ends = {"release": None, "done": replace(claim, done=True)}
-    return replace(issue, claim=ends.get(call.what, claim))
+    return replace(issue, claim=ends.get(call.what, claim), lapsed=None)
 
 
 def _done(issue: Issue, deed: Deed) -> Issue:

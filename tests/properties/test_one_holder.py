@@ -53,6 +53,7 @@ class Play:
 
     def __init__(self, seed: int) -> None:
         self.dice, self.harness = Random(seed), AgentHarness(course=Course(seed))
+        self.manner = Random(f"instances and waits {seed}")
         self.harness.open("tom", "WAZAA", "Another chore")
         self.harness.says("tom", "WAZAA#29", "/ecos agent toms")
         self.possible = {item: {Issue()} for item in ITEMS}
@@ -79,6 +80,9 @@ class Play:
         for _ in range(0 if deed and deed.what in ALONE else dice.choice((0, 0, 1, 2, 3, 4))):
             harness.wait(dice.choice(GAPS))
             who, asked = self.request()
+            who += self.manner.choice(("", "", "/left", "/right"))
+            if isinstance(asked, tools.Next):
+                asked = replace(asked, wait=self.manner.choice((0, 5)))
             begun.append((who, asked, harness.begin(who, asked)))
         if crash := dice.random() < 0.2:
             harness.wait(dice.randrange(dice.choice((15, 500, 2_000, 32_000))))
@@ -110,18 +114,21 @@ class Play:
 
     def call(self, item: str, begun: Begun) -> Call:
         """What it means for ``item``."""
-        who, asked, task = begun
+        name, asked, task = begun
+        who, _, instance = name.partition("/")
         answer = task.result() if task.done() else {}
         ok, meant = answer.get("ok"), getattr(asked, "item", answer.get("item") if answer else item)
         if meant != item:
-            return Call("elsewhere", who, True if answer else None)
+            return Call("elsewhere", who, True if answer else None, instance=instance)
         told = "".join(re.findall(r"(?:by|to|work of) `(@?\w+)`", answer.get("message", "")))
         if token := getattr(asked, "token", None):
-            what = ENDINGS.get(type(asked).__name__, "keep")
-            return Call(what, who, ok, token, told=told)
+            what = ENDINGS.get(
+                type(asked).__name__, "check" if isinstance(asked, tools.Claim) else "keep"
+            )
+            return Call(what, who, ok, token, told=told, instance=instance)
         if ok:
             self.tokens.append((who, item, answer["token"]))
-        return Call("claim", who, ok, answer.get("token"), int(asked.lasting[:-1]), told)
+        return Call("claim", who, ok, answer.get("token"), int(asked.lasting[:-1]), told, instance)
 
     def deed(self, item: str) -> Deed:
         harness, number, by = self.harness, place(item).number, self.dice.choice(("tom", "anna"))

@@ -126,8 +126,15 @@ def _text_lines(result: Result) -> Iterator[str]:
         yield _ranked(result)
     if result["ok"] and "until" in result:
         yield f"Without a sign of life, the claim ends at {minute(result['until'])}."
+    yield from _overlaps(result)
     if result.get("next"):
         yield f"Next best: {_ranked(result['next'])}"
+
+
+def _overlaps(claim: Result) -> Iterator[str]:
+    for overlap in claim.get("overlaps", ()):
+        paths = ", ".join(overlap["paths"])
+        yield f"  {overlap['holder']} also changes {paths} for {overlap['item']}"
 
 
 def _ready_table(result: Result) -> None:
@@ -158,7 +165,10 @@ def _ready(result: Result) -> Iterator[str]:
 
 
 def _inbox(result: Result) -> Iterator[str]:
-    yield from [*map(_status, result["claims"])] or ["You hold no claims."]
+    for claim in result["claims"]:
+        yield from (_status(claim), *_overlaps(claim))
+    if not result["claims"]:
+        yield "You hold no claims."
     for one in result.get("offers", ()):
         yield f"{one['item']}  {_title(one)}  offered to you until {minute(one['offered_until'])}"
     for name in ("pull_requests", "failed_checks", "reviews"):
@@ -198,6 +208,10 @@ def _entry(one: Result) -> Iterator[str]:
         yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
     else:
         yield f"{one['item']}  {_title(one)}  ({about})" if "item" in one else about
+    if "pull_request" in one and "ok" not in one:
+        yield f"Finished by {one['pull_request']}"
+    if "last_note" in one:
+        yield from _entry(one["last_note"])
     if one.get("text"):
         yield marked(one["text"] + (" … (cut)" if one.get("cut") else ""))
 

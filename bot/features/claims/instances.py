@@ -1,5 +1,6 @@
 """A claim moves to the instance of its agent that uses its token, as when work goes on in a new worktree."""
 
+from bot.features.claims.facts import ClaimRenewed
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.rules import holds
 from bot.frozen import replace
@@ -26,7 +27,7 @@ def moved(inbound: Inbound, situation: Situation) -> Decision:
     claim = CLAIMS.of(situation.known).get(inbound.item)
     if claim is None or claim.holder.is_same(inbound.by) or not holds(inbound, claim):
         return NOTHING
-    return Decision((ClaimMoved(inbound.item, inbound.by.instance),))
+    return Decision((ClaimMoved(inbound.item, inbound.by.instance), ClaimRenewed(inbound.item)))
 
 
 def _move(branch: State, fact: ClaimMoved, index: Index, now: Instant) -> None:

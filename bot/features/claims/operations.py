@@ -43,7 +43,11 @@ NEXT = Tool(
     title="Claim the next issue",
 )
 CLAIM = Tool(
-    "work.claim", types.Claim, Outcome, lambda bot: _tools(bot).claim, title="Claim an issue"
+    "work.claim",
+    types.Claim,
+    Outcome,
+    lambda bot: _tools(bot).claim_with_paths,
+    title="Claim an issue",
 )
 CONTEXT = Tool(
     "work.context",

@@ -17,6 +17,7 @@ from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.screening import Screening, explained
+from bot.features.claims.tools.waiting import WaitingCalls
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL
@@ -42,6 +43,7 @@ class Backlog:
 
     def __init__(self) -> None:
         self._boards: dict[frozenset[RepoId], Board] = {}
+        self.waiting = WaitingCalls()
         self.screening = Screening()
         self._asked = Counter[IssueId]()
         self._released: dict[str, deque[IssueId]] = {}
@@ -109,6 +111,7 @@ class Backlog:
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Note what may have changed, and what agents give back, at whichever member."""
+        self.waiting.folded(payload)
         if self._boards and (named := [*touched(before, payload)]):
             for sees, board in [*self._boards.items()]:
                 board.touched.update(named)
@@ -131,6 +134,7 @@ class Backlog:
             self._asked[item] -= 1
             if not self._asked[item]:
                 del self._asked[item]
+                self.waiting.wake()  # it may still be ready
 
 
 async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.ReadyList:

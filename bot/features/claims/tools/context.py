@@ -13,6 +13,7 @@ from bot.errors import Outage
 from bot.features.claims.facts import NOTES
 from bot.features.claims.repairs.report import add_to_context
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.finished import how_finished
 from bot.features.claims.tools.holds import questions
 from bot.github import changes, reader
 from bot.github.changes import ChangedComment
@@ -70,7 +71,10 @@ class _Collector:
     async def items(self, name: str, items: Iterable[IssueId]) -> list[JsonObject]:
         listed = [*dict.fromkeys(items)]
         self.left_out[name] = len(listed[MOST:])
-        return [await self.item(one) for one in listed[:MOST]]
+        entries = [await self.item(one) for one in listed[:MOST]]
+        for entry, item in zip(entries, listed if name == "blockers" else (), strict=False):
+            entry.update(await how_finished(self.caller, item))
+        return entries
 
     async def comments(self, item: IssueId) -> list[JsonObject]:
         """The newest first, without those of ecos and mere commands."""
