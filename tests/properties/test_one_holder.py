@@ -82,7 +82,7 @@ class Play:
             who, asked = self.request()
             who += self.manner.choice(("", "", "/left", "/right"))
             if isinstance(asked, tools.Next):
-                asked = replace(asked, wait=self.manner.choice((0, 5)))
+                asked = tools.Next(None, "WAZAA", asked.lasting, wait=self.manner.choice((0, 5)))
             begun.append((who, asked, harness.begin(who, asked)))
         if crash := dice.random() < 0.2:
             harness.wait(dice.randrange(dice.choice((15, 500, 2_000, 32_000))))
