@@ -109,6 +109,7 @@ class World:
         self.harness = AgentHarness(
             replace(policy(agent_rules=rules), agents=agents), course=Course(seed)
         )
+        self.who = "eve/left" if seed % 2 else "eve"
         self.heard: list[str] = []
         self.tokens: dict[str, int] = {}
 
@@ -153,7 +154,7 @@ class World:
         harness.says(case.agent.user or "tom", PLAN, "/ecos agent eve")
         for item in (case.hidden, ECO, CHORE):
             with suppress(UserMistake):
-                self.tokens[item] = harness.call("eve", tools.Claim(item))["token"]
+                self.tokens[item] = harness.call(self.who, tools.Claim(item))["token"]
         self.sessions = [
             harness.call("terminal", session_tools.SessionCreate(one))["session"]
             for one in (case.hidden, ECO, PLAN)
@@ -197,7 +198,7 @@ class World:
             acts.CloseIssue(*there),
             acts.DeleteIssue(*there),
             acts.RenameRepository("anna", repo, "Crypt"),
-            tools.Claim(item),
+            tools.Claim(item, paths=("src/secret.py",)),
             tools.Note(item, "A secret"),
             session_tools.SessionNote(item, "A secret"),
         )
@@ -223,8 +224,10 @@ class World:
             "session_erase": session_tools.SessionErase(session, "all"),
             "session_close": session_tools.SessionClose(session),
             "ready": tools.Ready(plan, repository),
-            "next": tools.Next(plan, repository),
-            "claim": tools.Claim(item, dice.choice((None, "5m")), dice.choice((None, token))),
+            "next": tools.Next(plan, repository, wait=2),
+            "claim": tools.Claim(
+                item, dice.choice((None, "5m")), dice.choice((None, token)), ("src",)
+            ),
             "context": tools.Context(item, untrusted=True),
             "note": tools.Note(item, "so far"),
             "discovered": tools.Discovered(
@@ -243,7 +246,7 @@ class World:
     def ask(self, asked: Arguments) -> None:
         end = self.harness.now + 7_000
         try:
-            answer = self.harness.call("eve", asked)
+            answer = self.harness.call(self.who, asked)
         except UserMistake as mistake:
             self.heard.append(ASIDE.sub("", str(mistake)))
         else:

@@ -12,6 +12,7 @@ from typing import Any
 import click
 
 from bot.api.operation import Operation
+from bot.cli.agents.pull_lines import about_pull
 from bot.cli.client import remote
 from bot.cli.operations import answer, arguments, parameters
 from bot.cli.output.formatting import marked, minute, one_line, show, wants_json
@@ -125,8 +126,15 @@ def _text_lines(result: Result) -> Iterator[str]:
         yield _ranked(result)
     if result["ok"] and "until" in result:
         yield f"Without a sign of life, the claim ends at {minute(result['until'])}."
+    yield from _overlaps(result)
     if result.get("next"):
         yield f"Next best: {_ranked(result['next'])}"
+
+
+def _overlaps(claim: Result) -> Iterator[str]:
+    for overlap in claim.get("overlaps", ()):
+        paths = ", ".join(overlap["paths"])
+        yield f"  {overlap['holder']} also changes {paths} for {overlap['item']}"
 
 
 def _ready_table(result: Result) -> None:
@@ -157,9 +165,14 @@ def _ready(result: Result) -> Iterator[str]:
 
 
 def _inbox(result: Result) -> Iterator[str]:
-    yield from [*map(_status, result["claims"])] or ["You hold no claims."]
+    for claim in result["claims"]:
+        yield from (_status(claim), *_overlaps(claim))
+    if not result["claims"]:
+        yield "You hold no claims."
     for one in result.get("offers", ()):
         yield f"{one['item']}  {_title(one)}  offered to you until {minute(one['offered_until'])}"
+    for name in ("pull_requests", "failed_checks", "reviews"):
+        yield from (line for one in result.get(name, ()) for line in _entry(one))
     yield from [*map(_event, result["events"])] or ["Nothing new."]
     if result["more"]:
         yield "There is more: ask again."
@@ -186,10 +199,19 @@ def _entry(one: Result) -> Iterator[str]:
     approval = f"approved by {one['approved_by']}" if "approved_by" in one else None
     writer = (one.get("by"), one.get("origin"), approval)
     about = ", ".join(filter(None, (kind or one.get("state"), *writer, minute(one.get("at", "")))))
-    if "session" in one:
+    about = ", ".join(filter(None, (about, *about_pull(one))))
+    if "pull_request" in one and "item" not in one:
+        yield f"{one['pull_request']}  {about}"
+    elif "title" not in one and "branch" in one:
+        yield f"{one['item']}  {about}"
+    elif "session" in one:
         yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
     else:
         yield f"{one['item']}  {_title(one)}  ({about})" if "item" in one else about
+    if "pull_request" in one and "ok" not in one:
+        yield f"Finished by {one['pull_request']}"
+    if "last_note" in one:
+        yield from _entry(one["last_note"])
     if one.get("text"):
         yield marked(one["text"] + (" … (cut)" if one.get("cut") else ""))
 

@@ -3,6 +3,7 @@
 from enum import StrEnum
 
 from bot.features.claims.holds.facts import settle
+from bot.features.claims.paths import PATHS
 from bot.features.claims.teams.offers import OFFERS
 from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
@@ -35,6 +36,8 @@ class Note:
 
 
 NOTES = FeatureTable("notes", IssueId, tuple[Note, ...], carried=lambda old, new: old + (new or ()))
+LAPSED = FeatureTable("lapsed", IssueId, Claim)
+"""A claim that expired, until somebody claims the issue or a person deals with it. Its holder may take it back."""
 
 
 class End(StrEnum):
@@ -51,9 +54,12 @@ class End(StrEnum):
 
 @kind("item-claimed")
 class ItemClaimed(Fact):
+    """``token``: that of an expired claim which goes on."""
+
     item: IssueId
     holder: Holder
     lasting: Duration
+    token: Index | None = None
 
 
 @kind("claim-renewed")
@@ -142,7 +148,9 @@ class ConsentChanged(Fact):
 
 
 def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
-    CLAIMS.put(branch, fact.item, Claim(fact.holder, index, fact.lasting, now, began=now), index)
+    claim = Claim(fact.holder, fact.token or index, fact.lasting, now, began=now)
+    CLAIMS.put(branch, fact.item, claim, index)
+    LAPSED.discard(branch, fact.item)
     OFFERS.drop(branch, fact.item, index)
     settle(branch, fact.item, index)
     if not fact.holder.agent:
@@ -185,6 +193,9 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
             branch, fact.item, claim.holder, False, index
         )  # who gets help, or finished, stays assigned
     CLAIMS.drop(branch, fact.item, index)
+    PATHS.discard(branch, fact.item)
+    if claim and fact.end is End.EXPIRED:
+        LAPSED.put(branch, fact.item, claim, index)
     if fact.end is End.EXPIRED:
         LAPSES.put(branch, fact.item, LAPSES.of(branch).get(fact.item, 0) + 1, index)
     by_agent = claim is not None and claim.holder.agent and claim.holder != TERMINAL
@@ -195,6 +206,7 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
 def _clear(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
     LAPSES.drop(branch, fact.item, index)
     RELEASES.drop(branch, fact.item, index)
+    LAPSED.discard(branch, fact.item)
 
 
 def has_lapses(item: IssueId, state: State) -> bool:

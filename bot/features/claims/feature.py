@@ -5,6 +5,8 @@ from bot.features.claims import (
     expiry,
     filing,
     instances,
+    news,
+    paths,
     placing,
     rules,
     transfer,
@@ -12,7 +14,7 @@ from bot.features.claims import (
 )
 from bot.features.claims.commands import MEANINGS, ROWS
 from bot.features.claims.events import EVENTS
-from bot.features.claims.facts import FOLDS, NOTES
+from bot.features.claims.facts import FOLDS, LAPSED, NOTES
 from bot.features.claims.holds import answers, calls
 from bot.features.claims.holds import events as hold_events
 from bot.features.claims.holds import facts as hold_facts
@@ -27,13 +29,23 @@ from bot.state.feature_tables.holds import HOLDS
 CLAIMING = Feature(
     rows=ROWS,
     meanings=MEANINGS,
-    folds=(*FOLDS, filing.FOLD, placing.FOLD, *hold_facts.FOLDS, instances.FOLD, *offers.FOLDS),
+    folds=(
+        *FOLDS,
+        filing.FOLD,
+        placing.FOLD,
+        *hold_facts.FOLDS,
+        instances.FOLD,
+        paths.FOLD,
+        *offers.FOLDS,
+    ),
     tables=(
         *HOLDING,
         *HOLDS,
         FILERS,
         filing.UNPLACED,
         NOTES,
+        LAPSED,
+        paths.PATHS,
         AGENTS,
         CONSENTS,
         filing.FILED,
@@ -48,6 +60,7 @@ CLAIMING = Feature(
         *placing.SENTENCES,
         *hold_texts.SENTENCES,
         instances.SENTENCE,
+        *paths.SENTENCES,
         *offers.SENTENCES,
     ),
     writes=(*writes.WRITES, filing.WRITE),
@@ -55,6 +68,7 @@ CLAIMING = Feature(
     receipts=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(
         instances.moved,
+        paths.reported,
         rules.called,
         calls.called,
         answers.noticed,
@@ -67,5 +81,5 @@ CLAIMING = Feature(
     needs=(activity.NEEDS, transfer.NEEDS, calls.NEEDS, answers.NEEDS, placing.NEEDS),
     works=(expiry.ClaimWatcher, placing.PlacingWatcher),
     last_rules=(writes.due,),
-    events=(*EVENTS, hold_events.EVENTS),
+    events=(*EVENTS, hold_events.EVENTS, *news.EVENTS),
 )

@@ -69,8 +69,8 @@ class Reader:
         return self.feed.store.of_inboxes(self.position, self.holder, self.grant.name)
 
     def _is_in_inbox(self, change: Change) -> bool:
-        """What is for an agent and about no holder, such as an offer, is for each of its instances."""
-        shared = self.grant.instance and "holder" not in change.data
+        """An offer names a worker, and is for each of its instances."""
+        shared = self.grant.instance and "worker" in change.data
         return change.inbox in (self.holder, self.grant.name if shared else self.holder)
 
     def _position(self, cursor: str) -> Position:

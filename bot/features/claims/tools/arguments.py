@@ -1,10 +1,11 @@
 """The arguments and results of the tools for claims, and of ``ecos agent``."""
 
-from typing import Annotated, Literal, TypedDict
+from typing import Annotated, Literal, NotRequired, TypedDict
 
 from msgspec import Meta, Struct
 
-from bot.api.arguments import Arguments, Item, ItemRow, JsonObject, Option, Outcome
+from bot.api.arguments import LONGEST_WAIT, Arguments, Item, ItemRow, JsonObject, Option, Outcome
+from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 
 Plan = Annotated[
     str,
@@ -62,6 +63,15 @@ class Next(Arguments, frozen=True):
     lasting: DurationText | None = None
     label: WithLabels = ()
     without_label: WithoutLabels = ()
+    wait: Annotated[
+        int,
+        Meta(
+            ge=0,
+            le=LONGEST_WAIT,
+            description="seconds to wait for one; below your client's timeout",
+        ),
+        Option("Wait so long for one.", "SECONDS"),
+    ] = 0
 
 
 class NextOutcome(Outcome, total=False):
@@ -73,11 +83,16 @@ class NextOutcome(Outcome, total=False):
 
 
 class Claim(Arguments, frozen=True):
-    """Claim an issue before you work on it. With your token: check that you still hold it."""
+    """Claim an issue before you work on it. With your token: check that you still hold it, or undo an expiry."""
 
     item: Item
     lasting: DurationText | None = None
     token: Token | None = None
+    paths: Annotated[
+        tuple[str, ...],
+        Meta(description="files or folders that you change, to hear of overlaps"),
+        Option("A file or folder that you change, to hear of overlaps.", "PATH", "--path"),
+    ] = ()
 
 
 class Context(Arguments, frozen=True):
@@ -108,6 +123,12 @@ class ContextEntry(TypedDict, total=False):
     title: str | None
     text: str | None
     cut: bool
+    pull_request: str
+    last_note: JsonObject
+
+
+class PullEntry(ContextEntry, PullDetails):
+    """The details are there for an open pull request that closes the issue."""
 
 
 class QuestionEntry(ContextEntry, total=False):
@@ -128,7 +149,9 @@ class ContextReport(ItemRow, total=False):
     questions: list[QuestionEntry]
     plan: list[ContextEntry]
     blockers: list[ContextEntry]
-    pull_requests: list[ContextEntry]
+    pull_requests: list[PullEntry]
+    failed_checks: list[FailedCheck]
+    reviews: list[ReviewRow]
     comments: list[ContextEntry]
     decisions: list[ContextEntry]
     notes: list[ContextEntry]
@@ -216,6 +239,10 @@ class InboxContents(TypedDict):
     offers: list[ItemRow]
     events: list[JsonObject]
     more: bool
+    pull_requests: NotRequired[list[PullDetails]]
+    failed_checks: NotRequired[list[FailedCheck]]
+    reviews: NotRequired[list[ReviewRow]]
+    left_out: NotRequired[dict[str, int | str]]
 
 
 class AgentRow(Struct, frozen=True):
