@@ -113,7 +113,7 @@ class World:
         item = self.opened(OUTSIDER, "WAZAA", "outsider")
         rest(self.harness)
         self.edit(OUTSIDER, item, "outsider")
-        self.harness.wait(self.dice.choice((0, 1_000, 30_000)))
+        self.harness.wait(self.dice.choice((2_000, 30_000)))
         self.approve(item, read=False)
         return item
 
@@ -192,11 +192,24 @@ class World:
             self.do(acts.Review, BOT, pull, self.text("agent"), at_line)
         return item
 
+    def handed_over(self) -> str:
+        """Another agent reports a path, and finishes a blocker with a note."""
+        harness = self.harness
+        blocker, item = (self.opened(MAINTAINER, "WAZAA", "maintainer") for _ in range(2))
+        for issue in (blocker, item):
+            self.do(acts.AddLabel, MAINTAINER, issue, LABEL)
+        paths = (f"src/{self.word('agent')}",)
+        token = rest(harness).call("bob", tools.Claim(blocker, paths=paths))["token"]
+        self.ask(tools.Claim(item, paths=("src",)))
+        harness.say(MAINTAINER, item, f"Depends on {blocker}")
+        harness.call("bob", tools.Done(blocker, token, self.text("agent")))
+        return item
+
     def play(self) -> None:
         steps: list[Callable[[], str]] = [
             *(self.edited_after_approval, self.edited_before_approval, self.edited_by_a_bot),
             *(self.edited_by_a_maintainer, self.quoted, self.filed, self.pulled),
-            *(self.answered, self.reviewed),
+            *(self.answered, self.reviewed, self.handed_over),
         ]
         self.do(acts.AddLabel, MAINTAINER, CHORE, LABEL)
         for step in (*self.dice.sample(steps, len(steps)), self.transferred):

@@ -11,7 +11,7 @@ class PullDetails(TypedDict, total=False):
 
     item: str
     branch: str | None
-    branch_origin: TextOrigin
+    branch_origin: str
     commit: str | None
     conflicts: bool | None
     verdicts: dict[str, str]
@@ -39,6 +39,6 @@ class ReviewRow(TypedDict):
     text: str | None
     verdict: NotRequired[str]
     path: NotRequired[str]
-    path_origin: NotRequired[TextOrigin]
+    path_origin: NotRequired[str]
     line: NotRequired[int | None]
     cut: NotRequired[bool]
