@@ -74,6 +74,7 @@ ROW = CommandSpec(
     examples=("/ecos approve-text",),
     places=IN_THREADS,
     aliases=("approve text",),
+    natural=("/ecos approve text",),
 )
 MEANING = CommandHandler(ApproveText, _approve)
 WORDINGS = (
