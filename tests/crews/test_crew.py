@@ -1,18 +1,20 @@
 """A crew with the model that is always there: two agents, of which the second judges what the first found."""
 
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from hypothesis import given, settings
 
 from bot.crews import extractive
 from bot.crews.answers import Part, answer_block, checked, judged, matched
-from bot.crews.brief import Brief, Pair
+from bot.crews.brief import WORDS_LIMIT, Brief, Pair
 from bot.crews.matching import alike
 from bot.crews.port import Step
 from bot.crews.prompt_data import data_block
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import Engine, Spent
+from bot.text.plain import plain
 from tests.crews.answering import matching, review
 from tests.crews.briefs import briefs
 from tests.crews.conftest import Home
@@ -79,7 +81,10 @@ def test_whatever_the_brief_the_model_answers_each_agent(brief: Brief) -> None:
     found = asked(Part.MATCHING, brief)
     right, wrong = judged(asked(Part.REVIEW, brief, found))
 
-    assert matched(found) == right == {*alike(brief)}
+    shown = partial(plain, limit=WORDS_LIMIT)  # a model gets no hidden text
+    theory = tuple(replace(fact, words=shown(fact.words)) for fact in brief.theory)
+    work = tuple(replace(f, title=shown(f.title), body=shown(f.body)) for f in brief.work)
+    assert matched(found) == right == {*alike(replace(brief, theory=theory, work=work))}
     assert not wrong
 
 
