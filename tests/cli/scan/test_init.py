@@ -17,7 +17,7 @@ from bot.config.policy import read_policy
 from bot.config.saved import with_saved
 from bot.config.settings import read_settings
 from bot.lab.sandbox import acts
-from bot.record.policy import Policy, Selection
+from bot.record.policy import AgentRules, Policy, Selection
 from bot.system.private_files import write_private
 from bot.vocabulary import IssueRef
 from tests.cli.scan.conftest import Shell, complaint, git
@@ -39,7 +39,11 @@ def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub:
     result = run.json(*OCTO)
 
     expected = Policy(
-        ("octo",), masters=(IssueRef(API, 1),), propose_updates=False, selection=Selection()
+        ("octo",),
+        masters=(IssueRef(API, 1),),
+        propose_updates=False,
+        selection=Selection(),
+        agent_rules=AgentRules("agent-ready", True, True, True, 3, True),
     )
     settings = read_settings(with_saved({}))
     assert settings.policy is not None
