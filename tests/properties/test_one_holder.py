@@ -21,6 +21,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.replica import Replica
 from bot.state.feature_tables.claims import CLAIMS
 from tests.conftest import LONG
+from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.properties.claim_model import Call, Deed, Issue, later, outcomes
 from tests.replica.harness import place
@@ -51,8 +52,8 @@ class Unexplained(AssertionError):
 class Play:
     """``possible``: for each issue, all states of the model that explain what was seen."""
 
-    def __init__(self, seed: int) -> None:
-        self.dice, self.harness = Random(seed), AgentHarness(course=Course(seed))
+    def __init__(self, seed: int, harness: type[AgentHarness] = AgentHarness) -> None:
+        self.dice, self.harness = Random(seed), harness(course=Course(seed))
         self.manner = Random(f"instances and waits {seed}")
         self.harness.open("tom", "WAZAA", "Another chore")
         self.harness.says("tom", "WAZAA#29", "/ecos agent toms")
@@ -220,9 +221,16 @@ def test_the_model_explains_all_that_is_seen(seed: int) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(30))
 def test_the_model_explains_blocks_and_questions(seed: int) -> None:
     HoldingPlay(seed).run()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("play", [Play, HoldingPlay])
+@pytest.mark.parametrize("seed", range(20))
+def test_the_model_explains_a_group(play: type[Play], seed: int) -> None:
+    play(seed, GroupHarness).run()
 
 
 def forgetful(replica: Replica, recover: Any = Replica.recover) -> None:

@@ -14,6 +14,7 @@ from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.vocabulary import DAY
 from tests.conftest import LONG
+from tests.features.claims.group import GroupHarness
 from tests.features.claims.repairs.shift import ISSUE, OPENING, PULL, Shift
 from tests.properties.claim_model import UNKNOWN, Call
 from tests.properties.test_one_holder import AGENTS, GAPS, Unexplained
@@ -86,8 +87,8 @@ def outcomes(pull: Pull, calls: tuple[Call, ...]) -> Iterator[Pull]:
 
 
 class Play:
-    def __init__(self, seed: int) -> None:
-        self.dice, self.shift = Random(seed), Shift(course=Course(seed))
+    def __init__(self, seed: int, shift: type[Shift] = Shift) -> None:
+        self.dice, self.shift = Random(seed), shift(course=Course(seed))
         token = self.shift.call("ada", tools.Claim(ISSUE, "1d"))["token"]
         self.shift.do(OPENING)
         self.shift.call("ada", tools.Done(ISSUE, token, pull_request=PULL))
@@ -160,6 +161,16 @@ class Play:
 @pytest.mark.parametrize("seed", range(40) if LONG else SEEDS)
 def test_the_model_explains_each_repair(seed: int) -> None:
     Play(seed).run()
+
+
+class GroupShift(Shift, GroupHarness):
+    pass
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(8))
+def test_the_model_explains_each_repair_in_a_group(seed: int) -> None:
+    Play(seed, GroupShift).run()
 
 
 @pytest.mark.long

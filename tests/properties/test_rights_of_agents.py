@@ -40,6 +40,7 @@ from bot.vocabulary import DAY, Permission, Relation, Visibility
 from bot.work.board import Board
 from bot.work.status import for_readers
 from tests.conftest import LONG
+from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, OPEN, AgentHarness, operation_of
 from tests.replica.harness import place, policy
 from tests.replica.virtual import Course
@@ -98,7 +99,7 @@ class Broken(AssertionError):
 class World:
     """``dice`` are the same in both worlds, ``secret`` are not. ``heard``: all that the agent is told."""
 
-    def __init__(self, seed: int, side: int) -> None:
+    def __init__(self, seed: int, side: int, harness: type[AgentHarness] = AgentHarness) -> None:
         self.case = case = CASES[seed % len(CASES)]
         self.dice, self.secret = Random(seed), Random(f"{seed} {side}")
         self.hidden = place(case.hidden)
@@ -106,7 +107,7 @@ class World:
         rules = dict.fromkeys(
             ("skip_unreadable", "approve_filed", "obey_roster"), seed // len(CASES) % 2 == 1
         )
-        self.harness = AgentHarness(
+        self.harness = harness(
             replace(policy(agent_rules=rules), agents=agents), course=Course(seed)
         )
         self.who = "eve/left" if seed % 2 else "eve"
@@ -152,6 +153,7 @@ class World:
         harness, case = self.harness, self.case
         harness.open("tom", "WAZAA", "Another chore", "Part of #29")
         harness.says(case.agent.user or "tom", PLAN, "/ecos agent eve")
+        harness.staff(ProfileChange("eve", capacity="20"))
         for item in (case.hidden, ECO, CHORE):
             with suppress(UserMistake):
                 self.tokens[item] = harness.call(self.who, tools.Claim(item))["token"]
@@ -264,8 +266,9 @@ class World:
             raise Broken(f"it acted on {item}: {what}")
 
 
-def compare(seed: int) -> None:
-    busy, other = World(seed, 0).play(4), World(seed, 1).play(Random(seed).choice((0, 2)))
+def compare(seed: int, harness: type[AgentHarness] = AgentHarness) -> None:
+    busy = World(seed, 0, harness).play(4)
+    other = World(seed, 1, harness).play(Random(seed).choice((0, 2)))
     for here, there in zip(busy, other, strict=True):
         if here != there:
             raise Broken(f"the worlds differ:\n{here}\n{there}")
@@ -274,6 +277,12 @@ def compare(seed: int) -> None:
 @pytest.mark.parametrize("seed", range(48) if LONG else SEEDS)
 def test_an_agent_sees_and_does_only_what_it_may(seed: int) -> None:
     compare(seed)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(2 * len(CASES)))
+def test_no_member_of_a_group_tells_or_allows_more(seed: int) -> None:
+    compare(seed, GroupHarness)
 
 
 def with_all(viewer: Any) -> Any:

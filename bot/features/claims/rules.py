@@ -143,7 +143,7 @@ def _facts(
                 if filing.left(call.by, state, now)
                 else Reason.BUDGET
             )
-        case Verb.RENEW if held:
+        case Verb.RENEW if held or (claim and claim.holder.is_same(call.by)):
             return (ClaimRenewed(item, call.lasting),)
         case Verb.DONE if held and call.pull is not None:
             by = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)

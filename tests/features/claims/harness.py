@@ -35,6 +35,7 @@ from bot.state.feature_tables.claims import taken
 from bot.vocabulary import RepoName
 from tests.api.mcp_stage import validator
 from tests.replica.harness import ReplicaHarness, place, policy
+from tests.replica.virtual import Life
 
 MINUTE = 60_000
 OPEN = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension"))
@@ -52,6 +53,57 @@ def operation_of(asked: object) -> Operation[Any, Any]:
     return RESET if isinstance(asked, Named) else next(operations)
 
 
+class Services:
+    """What one process has above its replica to serve agents."""
+
+    def __init__(self, life: Life, edits: store.Store) -> None:
+        replica, history, salt = life.replica, life._history, life._river.salt
+        ports, self._events = replica._ports, life._events
+        access = Access(lambda: replica.state, ports.github, ports.now)
+        self.feed = Feed(history, Store(None, history), access.state)
+        self.sessions = Sessions(edits, access.state, history.text, ports.now, salt().hex())
+        ports = replace(ports, folded=self._folded, session=self.sessions.contents)
+        with self._events.running():
+            self._following = asyncio.create_task(self.sessions.documents.follow())
+        self.calls = calls = Calls(replica, ports, salt)
+        self.claims = ClaimTools(calls, self.feed, partial(nearest, self.sessions), Grants(history))
+        self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
+        sessions = SessionTools(calls, self.sessions, Group())
+        parts = Parts(calls, self.claims, self.staffing, sessions)
+        self.runner = OperationRunner(parts, access, ports, self.claims.renew)
+        replica._context._ports = ports
+        replica._context.session = ports.session
+
+    def _folded(self, *around: Any) -> None:
+        self.claims.folded(*around)
+        self.sessions.folded(*around)
+
+    async def request(self, grant: Grant, asked: object) -> Any:
+        while isinstance(asked, tools.Inbox) and self.feed.behind:
+            self.feed._advance()
+        result = await self.runner.run(operation := operation_of(asked), grant, asked)
+        if isinstance(operation, Tool):
+            validator(operation).validate(json.loads(compact(to_plain(result))))
+        return result
+
+    def start(self, work: Awaitable[Any]) -> "asyncio.Task[Any]":
+        with self._events.running():
+            task = asyncio.ensure_future(work)
+        self._events.turn()
+        return task
+
+    def keep_up(self) -> None:
+        """A feed that was read follows the log."""
+        while self.feed._at.applied and self.feed.behind:
+            self.feed._advance()
+
+
+def grant_of(who: str) -> Grant:
+    """``terminal``, ``ada``, or ``ada/left`` for an instance."""
+    name, _, instance = who.partition("/")
+    return OPERATOR if who == "terminal" else Grant(name, agent=True, instance=instance)
+
+
 class AgentHarness(ReplicaHarness):
     def __init__(self, policy: Policy = replace(policy(), agents=AGENTS), **more: Any) -> None:
         self._edits = store.Store(None)
@@ -60,60 +112,30 @@ class AgentHarness(ReplicaHarness):
 
     def _live(self) -> None:
         super()._live()
-        ports = self.replica._ports
-        access = Access(lambda: self.state, ports.github, ports.now)
-        self.feed = Feed(self.history, Store(None, self.history), access.state)
-        origin = self.salt().hex()
-        self.sessions = Sessions(self._edits, access.state, self.history.text, ports.now, origin)
-        ports = replace(ports, folded=self._folded, session=self.sessions.contents)
-        with self._life._events.running():
-            self._following = asyncio.create_task(self.sessions.documents.follow())
-        self.log_calls = calls = Calls(self.replica, ports, self.salt)
-        self.claims = ClaimTools(
-            calls, self.feed, partial(nearest, self.sessions), Grants(self.history)
-        )
-        self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
-        sessions = SessionTools(calls, self.sessions, Group())
-        parts = Parts(calls, self.claims, self.staffing, sessions)
-        self._runner = OperationRunner(parts, access, ports, self.claims.renew)
-        self.replica._context._ports = ports
-        self.replica._context.session = ports.session
+        self._use(Services(self._life, self._edits))
 
-    def _folded(self, *around: Any) -> None:
-        self.claims.folded(*around)
-        self.sessions.folded(*around)
-
-    async def request(self, grant: Grant, asked: object) -> Any:
-        result = await self._runner.run(operation := operation_of(asked), grant, asked)
-        if isinstance(operation, Tool):
-            validator(operation).validate(json.loads(compact(to_plain(result))))
-        return result
+    def _use(self, services: Services) -> None:
+        self._services, self._runner, self.request = services, services.runner, services.request
+        self.feed, self.sessions, self.log_calls = services.feed, services.sessions, services.calls
+        self.claims, self.staffing = services.claims, services.staffing
 
     def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
-        while isinstance(arguments, tools.Inbox) and self.feed.behind:
-            self.feed._advance()
-        name, _, instance = who.partition("/")
-        grant = OPERATOR if who == "terminal" else Grant(name, agent=True, instance=instance)
-        with self._life._events.running():
-            task = asyncio.create_task(self.request(grant, arguments))
-        self._life._events.turn()
-        return task
+        return self._services.start(self.request(grant_of(who), arguments))
 
     def result(self, task: "asyncio.Task[JsonObject]") -> JsonObject:
         while not task.done():
             assert self.step()
-            while self.feed._at.applied and self.feed.behind:
-                self.feed._advance()
+            self._keep_up()
         return task.result()
+
+    def _keep_up(self) -> None:
+        self._services.keep_up()
 
     def call(self, who: str, arguments: Arguments) -> JsonObject:
         return self.result(self.begin(who, arguments))
 
     def run(self, work: Awaitable[Any]) -> Any:
-        with self._life._events.running():
-            task = asyncio.ensure_future(work)
-        self._life._events.turn()
-        return self.result(task)
+        return self.result(self._services.start(work))
 
     def staff(self, asked: object) -> Any:
         """A request of `ecos team` or `ecos crewai`, after which offers follow."""

@@ -276,6 +276,15 @@ def test_a_claim_moves_to_the_instance_that_uses_its_token(harness: AgentHarness
     assert [held(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
 
 
+def test_a_sign_of_life_does_not_move_a_claim_back(harness: AgentHarness) -> None:
+    token = harness.call("ada", Claim(CHORE))["token"]
+    harness.wait(2 * MINUTE)
+    harness.begin("ada/new", Note(CHORE, "In a worktree now", token))
+    harness.call("ada", Context(CHORE))
+
+    assert [held(harness, who) for who in ("ada", "ada/new")] == [[], [CHORE]]
+
+
 def test_offers_limits_and_consent_stay_the_agent_s(harness: AgentHarness) -> None:
     harness.staff(AssignTasks(apply=True))
     assert news(harness, "ada/left") == news(harness, "ada/right") == ["offer.changed"]

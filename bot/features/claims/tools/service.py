@@ -63,12 +63,15 @@ class ClaimTools:
         self.stop_waiting = self._backlog.waiting.close
 
     async def renew(self, claims: Mapping[IssueId, Claim]) -> None:
-        """Each call is a sign of life. The log gets one a minute at most, more for short claims."""
+        """Each call is a sign of life. The log gets one a minute at most, more for short claims.
+
+        It has no token, so that it does not move back a claim that another instance is just taking over.
+        """
         now = self._calls.ports.now()
         for item, claim in claims.items():
             counts = claim.until or (claim.pull and causes(claim.pull, self._calls.replica.state))
             if counts and now - claim.seen >= min(MINUTE, claim.lasting // 10):
-                await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder, claim.token))
+                await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder))
 
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
         item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
