@@ -117,6 +117,11 @@ def test_agents_and_people_empty_a_plan() -> None:
         r"(?s)marie assigns herself to (\S+)\n.*marie closes \1",
         r"(?s)ben's work on (\S+)\n.*without merging.* takes \1",
         r"(?s)Filed as (\S+)\.\n.* finishes \1",
+        r"(?s)ben takes (shop/mail#3), and needs the page first.*merges.*ben takes \1",
+        r"ada splits off .* Filed as shop/api#",
+        r"(?s)ada asks at (\S+): @marie.*ben hears: Nothing.*marie answers\n *ada takes \1",
+        r"ada takes .* needs repair: checks failed\n *ada reads \(outsider\): test_balance",
+        r"(?s)marie requests changes.*dex hears: Nothing.*dex takes .*dex reads \(maintainer\): Hide",
         "Nothing was done twice",
     ):
         assert re.search(step, ended.stderr), ended.stderr

@@ -1,4 +1,4 @@
-# A plan over six repositories. The acts only set it up: bot/lab/demo/team.py then works through it.
+# Plans over six repositories. The acts only set them up: bot/lab/demo/team.py then works through them.
 name: agents
 
 ecosystem:
@@ -26,12 +26,15 @@ ecosystem:
       issues:
         - {number: 1, by: marie, title: Draw the card, body: "Part-Of: shop/api#1"}
         - {number: 2, by: marie, title: Take a code at the checkout, body: "Part-Of: shop/api#1\nDepends-On: shop/api#2"}
+        - {number: 3, by: marie, title: Show the balance of a card, body: Customers see what is left on their card.}
+        - {number: 4, by: marie, title: Add a balance page, body: "Part-Of: #3"}
     shop/mail:
       visibility: public
       roles: *team
       issues:
         - {number: 1, by: paul, title: Retry failed mails, body: "Part-Of: shop/api#1"}
         - {number: 2, by: paul, title: Send the card, body: "Part-Of: shop/api#1\nDepends-On: #1, shop/web#1"}
+        - {number: 3, by: paul, title: Link to the balance in the mail, body: "Part-Of: shop/web#3"}
     shop/billing:
       visibility: public
       roles: *team
@@ -51,7 +54,7 @@ ecosystem:
 policy:
   owners: [shop]
   adopted: [shop]
-  master_issues: ["shop/api#1", "shop/docs#2"]  # the team's plan, and the guests'
+  master_issues: ["shop/api#1", "shop/web#3", "shop/docs#2"]  # the team's plans, and the guests'
   agents:
     ada: {as: marie}
     ben: {as: paul}
