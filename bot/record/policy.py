@@ -74,7 +74,8 @@ class AgentRules:
     ``label``: agents take only issues with it. ``skip_unreadable``: they neither take nor finish an issue whose text
     they may not read. ``approve_filed``: what an agent filed needs a person's approval. ``obey_roster``: skills and
     capacity limit claims, too. ``max_releases``: an issue that was given back so often waits for a person.
-    ``check_pull_request``: ``done`` refuses a pull request that closes only other issues.
+    ``check_pull_request``: ``done`` refuses a pull request that closes only other issues. ``publish_done_note``:
+    the note of ``done`` is posted in public repositories, too.
     """
 
     label: str | None = None
@@ -83,6 +84,7 @@ class AgentRules:
     obey_roster: bool = False
     max_releases: int | None = None
     check_pull_request: bool = False
+    publish_done_note: bool = False
 
 
 @dataclass(frozen=True, slots=True)

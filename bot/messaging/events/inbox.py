@@ -20,6 +20,7 @@ MOST = 50
 _ADVICE = {
     "ending": "Your claim was about to expire. Any call renews it.",
     "expired": "Your claim expired: `claim` with your token takes it back, if nobody else took it.",
+    "claim.answered": "A person ended the hold: claim the issue again, and read `context`.",
     "claim.edited": "The issue was edited: read `context` again.",
     "claim.overlap": "Somebody else changes some of your paths: see `overlaps` in your claims.",
     "assigned": "Somebody was assigned on GitHub: stop work on it.",

@@ -43,7 +43,7 @@ def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub:
         masters=(IssueRef(API, 1),),
         propose_updates=False,
         selection=Selection(),
-        agent_rules=AgentRules("agent-ready", True, True, True, 3, True),
+        agent_rules=AgentRules("agent-ready", True, True, True, 3, True, True),
     )
     settings = read_settings(with_saved({}))
     assert settings.policy is not None

@@ -21,7 +21,8 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent, AgentRules
 from bot.state.feature_tables.claims import FILERS
-from tests.features.claims.harness import AGENTS, OPEN, AgentHarness
+from bot.state.feature_tables.holds import RELEASES
+from tests.features.claims.harness import AGENTS, MINUTE, OPEN, AgentHarness
 from tests.features.polling.test_own_writes import WithAgents
 from tests.replica.harness import place, policy
 
@@ -30,7 +31,7 @@ INSIDER = Agent("eve", (*OPEN, place(SECRET).repo))
 
 
 def strict() -> AgentHarness:
-    rules = AgentRules(max_releases=3, check_pull_request=True)
+    rules = AgentRules(max_releases=3, check_pull_request=True, publish_done_note=True)
     return AgentHarness(replace(policy(), agents=(*AGENTS, INSIDER), agent_rules=rules))
 
 
@@ -209,6 +210,65 @@ def test_an_issue_that_was_given_back_three_times_waits_for_a_person(limited: bo
     assert ["given back 3 times" in line for line in brief(harness)] == [True] * limited
     harness.says("tom", CHORE, "/ecos release")
     assert CHORE in harness.ready()
+    assert harness.call("ada", Next(repository="WAZAA"))["ok"] is limited
+
+
+def test_who_gave_an_issue_back_and_later_asked_gets_it_again() -> None:
+    harness = AgentHarness()
+    harness.call("ada", Release(CHORE, claim(harness)))
+    harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
+    harness.says("tom", CHORE, "/ecos release")
+
+    assert harness.call("ada", Next())["item"] == f"gerivdb/{CHORE}"
+
+
+def test_an_answer_that_ends_with_a_release_is_an_answer() -> None:
+    harness = asked()
+    harness.says("tom", CHORE, "UUID\n/ecos release")
+
+    assert thread(harness)[1] == ("answer", "maintainer", "UUID\n/ecos release")
+    (event,) = harness.call("ada", Inbox())["events"]
+    assert event["comment"]
+
+
+def test_after_an_expiry_block_and_ask_say_how_to_go_on() -> None:
+    harness = strict()
+    token = claim(harness)
+    harness.wait(70 * MINUTE)
+
+    assert "takes it back" in harness.call("ada", Ask(CHORE, "UUID?", token))["message"]
+    assert "note was not stored" in harness.call("ada", Block(CHORE, OTHER, token, "A"))["message"]
+
+
+def test_an_issue_that_was_claimed_in_the_main_checkout_is_split_from_a_worktree() -> None:
+    harness = strict()
+    claim(harness, OTHER, "ada/right")
+    token = claim(harness)
+    assert "another instance" in harness.call("ada/left", Claim(CHORE))["message"]
+    assert CHORE in harness.call("ada/left", Discovered("Half", relation="part"))["message"]
+    harness.call("ada/left", Release(CHORE, token))
+
+    assert not RELEASES.of(harness.state)
+
+
+def test_a_closed_issue_gets_no_blocker() -> None:
+    harness = strict()
+    harness.does(acts.CloseIssue, "anna", CHORE)
+    with pytest.raises(UserMistake, match="is closed, so it gets no blocker"):
+        harness.call("ada", Discovered("First", item=CHORE, relation="blocker"))
+
+
+def test_without_the_policy_the_note_of_done_is_posted_only_in_a_private_repository() -> None:
+    harness = AgentHarness(replace(policy(), agents=(INSIDER,)))
+    public, private = (
+        harness.call("eve", Done(item, claim(harness, item, "eve"), "On host db7"))["message"]
+        for item in (CHORE, SECRET)
+    )
+    harness.wait(120_000)
+
+    assert ("publish_done_note" in public, "publish_done_note" in private) == (True, False)
+    assert "`eve` finished" in harness.said(CHORE)[0]
+    assert ["db7" in harness.said(item)[0] for item in (CHORE, SECRET)] == [False, True]
 
 
 def test_done_without_a_pull_request_says_who_and_how() -> None:

@@ -29,6 +29,8 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
     facts: list[Fact] = []
     if isinstance(inbound, CommentWritten) and _may_answer(inbound, state):
         facts += _commented(inbound, questions[-1], situation)
+    elif isinstance(inbound, CommentWritten) and _ended_by_command(questions[-1], situation):
+        facts += _commented(inbound, replace(questions[-1], answer=None), situation)
     elif isinstance(inbound, CommentDeleted):
         facts += _deleted(inbound, questions[-1], situation)
     if last_question(item, state) and state_of(state, item) is not ItemState.OPEN:
@@ -45,6 +47,13 @@ def _may_answer(written: CommentWritten, state: State) -> bool:
     if question.answer is not None:
         return question.answer.comment == written.comment.id
     return not (question.settled or question.not_planned) and _follows(written.comment, question)
+
+
+def _ended_by_command(question: Question, situation: Situation) -> bool:
+    """Whether a command in this very comment ended the hold. The comment's other lines are still the answer."""
+    was_open = situation.observed.details.get(LinesCounted) is not None
+    answer = question.answer
+    return was_open and answer is not None and (answer.comment, answer.at) == (None, situation.now)
 
 
 def _follows(comment: CommentSnapshot, question: Question) -> bool:

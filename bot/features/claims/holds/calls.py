@@ -57,9 +57,12 @@ def called(inbound: Inbound, situation: Situation) -> Decision:
 def release(
     call: BlockCalled | AskCalled, state: State, now: Instant
 ) -> tuple[Fact, ...] | WorkRefused:
+    return act(as_release(call), state, now)
+
+
+def as_release(call: BlockCalled | AskCalled) -> WorkCalled:
     note = call.text if isinstance(call, BlockCalled) else None
-    releasing = WorkCalled(call.item, Verb.RELEASE, call.by, call.token, text=note, waits=True)
-    return act(releasing, state, now)
+    return WorkCalled(call.item, Verb.RELEASE, call.by, call.token, text=note, waits=True)
 
 
 def makes_cycle(item: IssueId, blocker: IssueId, work: Work) -> bool:

@@ -12,13 +12,13 @@ ANSWERED = "claim.answered"
 
 
 def _changes(step: Transition) -> Iterator[Change]:
-    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
-        if not isinstance(fact, QuestionAnswered) or (answer := fact.answer) is None:
-            continue
-        if question := open_question(fact.item, step.before):
+    facts = step.payload.facts if isinstance(step.payload, Decided) else ()
+    answers = {fact.item: fact.answer for fact in facts if isinstance(fact, QuestionAnswered)}
+    for item, answer in answers.items():
+        if answer and (question := open_question(item, step.before)):
             asker, comment = question.by, anchor(answer.comment) if answer.comment else None
             data: dict[str, Scalar] = {"holder": str(asker), "by": answer.login, "comment": comment}
-            yield Change(ANSWERED, fact.item, data=data, inbox=asker.inbox)
+            yield Change(ANSWERED, item, data=data, inbox=asker.inbox)
 
 
 EVENTS = EventSource((ANSWERED,), _changes)

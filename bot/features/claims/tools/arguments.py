@@ -215,7 +215,7 @@ class Release(Arguments, frozen=True):
 
 
 class Done(Arguments, frozen=True):
-    """Close the issue that you hold. Name your pull request, to wait for its merge; else the note is posted."""
+    """Close the issue that you hold. Name your pull request, to wait for its merge; else the note may be posted."""
 
     item: Item
     token: Token | None = None

@@ -11,7 +11,7 @@ from operator import itemgetter
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.barriers import Barrier, Barriers
-from bot.features.claims.facts import ClaimEnded
+from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
 from bot.features.claims.repairs.offering import repairable, repairs_for, why_repair
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
@@ -35,7 +35,8 @@ KEPT = 64
 BEHIND = 20_000
 """A board that nobody asked while so many items changed is dropped."""
 RELEASED = 50
-"""So many of the issues that an agent gave back are not offered to it again, until ecos restarts."""
+"""So many of the issues that an agent gave back are not offered to it again: until it claims them, a person
+deals with them, or ecos restarts."""
 
 
 class Backlog:
@@ -123,6 +124,15 @@ class Backlog:
                 if claim and ended and claim.holder.agent and claim.holder != TERMINAL:
                     items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))
                     items.append(fact.item)
+            elif isinstance(fact, LapsesCleared):
+                self._forget(fact.item, *self._released)
+            elif isinstance(fact, ItemClaimed):
+                self._forget(fact.item, fact.holder.agent)
+
+    def _forget(self, item: IssueId, *agents: str) -> None:
+        for agent in agents:
+            while item in self.released(agent):
+                self._released[agent].remove(item)
 
     @contextmanager
     def asking(self, item: IssueId) -> Iterator[None]:

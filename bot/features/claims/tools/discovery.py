@@ -1,12 +1,32 @@
 """Where the tool ``discovered`` files its issue, and how it is linked."""
 
-from bot.api.caller import Caller
+from bot.api.caller import Caller, claims_of
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import Kinship, Placement
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.disclosure import check_names
 from bot.state.visibility import may_know
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import IssueId, ItemKind, RepoId
+from bot.work.status import ending
+
+
+def found_at(caller: Caller, asked: tools.Discovered) -> IssueId:
+    """The item that it names, else that of its token, else the only claim. Raises UserMistake.
+
+    An instance without claims means that of its agent, as after a claim in the main checkout.
+    """
+    if asked.item is not None:
+        return caller.workable(asked.item)
+    claims = claims_of(caller.holder.agent, caller.state).items()
+    held = {item: claim for item, claim in claims if claim.until and item.repo in caller.works}
+    items = (
+        [item for item, claim in held.items() if claim.token == asked.token]
+        or [item for item, claim in held.items() if claim.holder.is_same(caller.holder)]
+        or [item for item, claim in held.items() if not claim.holder.instance]
+    )
+    if len(items) != 1:
+        raise UserMistake("name the item at which you found it: you hold none, or several")
+    return items[0]
 
 
 async def placement_of(caller: Caller, item: IssueId, asked: tools.Discovered) -> Placement | None:
@@ -16,10 +36,19 @@ async def placement_of(caller: Caller, item: IssueId, asked: tools.Discovered) -
     kinship, repo = Kinship(asked.relation or Kinship.RELATED), item.repo
     if asked.repository:
         repo = await caller.access.repository(caller.grant, asked.repository)
+    _check_relation(caller, item, kinship)
     _check_repository(caller, item, repo, kinship)
     check_names(caller, f"{asked.title}\n{asked.body}", repo)
     plan = None if kinship is Kinship.PART else _plan(caller, item, repo, kinship)
     return Placement(repo, kinship, plan, await caller.provenance(repo))
+
+
+def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
+    name = caller.name(item)
+    if kinship is not Kinship.RELATED and ending(item, caller.state) is not None:
+        raise UserMistake(f"{name} is closed, so it gets no {kinship}: file it as related")
+    if kinship is Kinship.PART and caller.state.items[item].kind is not ItemKind.ISSUE:
+        raise UserMistake(f"{name} is a pull request, which has no parts: name its issue")
 
 
 def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> None:
@@ -62,4 +91,5 @@ def outlook(caller: Caller, item: IssueId, placement: Placement | None) -> str:
     if placement.kinship is Kinship.RELATED:
         return plan
     waits = "is done only after this part" if placement.kinship is Kinship.PART else "waits for it"
-    return f"{plan} {name} {waits}; `release` it if you cannot go on."
+    advice = "; `release` it if you cannot go on" if item in caller.claims() else ""
+    return f"{plan} {name} {waits}{advice}."

@@ -9,9 +9,10 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.linking import check_statement
 from bot.errors import UserMistake
-from bot.features.claims.holds.calls import makes_cycle, release
+from bot.features.claims.holds.calls import as_release, makes_cycle, release
 from bot.features.claims.holds.facts import AskCalled, BlockCalled, CycleRefused
 from bot.features.claims.holds.texts import TEXTS
+from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.calls import token_of
@@ -32,7 +33,8 @@ MOST_OPEN = 10
 MOST_NOTIFIED = 5
 _MENTION = re.compile(r"(?<![\w@/`])@([A-Za-z0-9][\w-]{0,38})(?![\w/-])", re.ASCII)
 
-Refuse = Callable[[Caller, WorkRefused], Awaitable[Outcome]]
+Refuse = Callable[[Caller, WorkCalled, WorkRefused, bool], Awaitable[Outcome]]
+"""The last argument: whether the call had a note."""
 
 
 class HoldTools:
@@ -90,7 +92,8 @@ class HoldTools:
             case None:
                 return None
             case WorkRefused():
-                return await self._refuse(caller, refusal)
+                releasing = as_release(call)
+                return await self._refuse(caller, releasing, refusal, releasing.text is not None)
             case CycleRefused(item, blocker):
                 words = TEXTS[Language.ENGLISH].cycle(
                     item=caller.name(item), blocker=caller.name(blocker)

@@ -20,8 +20,8 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, ready
 from bot.features.claims.tools.calls import ClaimCalls, token_of
 from bot.features.claims.tools.context import SessionsNear, context
-from bot.features.claims.tools.disclosure import hidden_name
-from bot.features.claims.tools.discovery import outlook, placement_of
+from bot.features.claims.tools.disclosure import why_unposted
+from bot.features.claims.tools.discovery import found_at, outlook, placement_of
 from bot.features.claims.tools.durations import MINUTE, duration_of
 from bot.features.claims.tools.holds import HoldTools
 from bot.features.claims.tools.inbox import inbox
@@ -46,12 +46,13 @@ FILING_LOOKS, FILING_PAUSE = 25, 0.1
 SAME_NAME = (
     " That is your name: unless another process works under it, go on with the token in `inbox`."
 )
+OTHER_INSTANCE = " That is another instance of yours. A call with the claim's token moves it here."
 
 
 class ClaimTools:
     def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear, tokens: Grants) -> None:
         self._calls = ClaimCalls(calls)
-        self.holds = HoldTools(calls, self._refused)
+        self.holds = HoldTools(calls, self._refused_holder)
         self._backlog = Backlog()
         self.folded, self.released = self._backlog.folded, self._backlog.released
         self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
@@ -118,7 +119,7 @@ class ClaimTools:
 
     async def release(self, caller: Caller, asked: tools.Release) -> Outcome:
         call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
-        held = call.item in caller.claims()
+        held = call.item in claims_of(caller.holder.agent, caller.state)
         call = replace(call, waits=held and bool(caller.work().obstacles(call.item)))
         return await self._answer(
             caller, call, "{} is released.", asked.note and checked("note", asked.note)
@@ -135,20 +136,20 @@ class ClaimTools:
                 )
             return await self.holds.post(caller, item, asked.token, note, not_planned=True)
         pull = pull_for(caller, item, asked.pull_request)
-        posted = bool(note) and hidden_name(caller, note, item.repo) is None
+        unposted = why_unposted(caller, note, item.repo) if note else None
+        posted = bool(note) and unposted is None
         own = pull is not None and await is_callers(caller, item, pull)
         call = replace(
             _call(caller, Verb.DONE, item, asked.token), pull=pull, own_pull=own, posted=posted
         )
         waits = pull or deciding_pull(item, caller.state)
         message = "{} is left to its pull request." if waits else "{} is closed in a moment."
+        if unposted and not waits:
+            message += f" Your note is stored, but not posted on the issue: {unposted}."
         return await self._answer(caller, call, message, note)
 
     async def discovered(self, caller: Caller, asked: tools.Discovered) -> Outcome:
-        held = [one for one, claim in caller.claims().items() if claim.until]
-        if asked.item is None and len(held) != 1:
-            raise UserMistake("name the item at which you found it: you hold none, or several")
-        item = held[0] if asked.item is None else caller.workable(asked.item)
+        item = found_at(caller, asked)
         title = checked("title", " ".join(asked.title.split()))
         placement, body = await placement_of(caller, item, asked), asked.body.strip()
         call = replace(_call(caller, Verb.FILE, item, asked.token), placement=placement)
@@ -168,6 +169,8 @@ class ClaimTools:
                 new = IssueId(placement.repo if placement else item.repo, filed)
                 await self._calls.linked(new)
                 message = f"Filed as {caller.name(new)}.{outlook(caller, item, placement)}"
+                if new not in caller.state.items:
+                    message += " Other tools know it once ecos has read it from GitHub."
                 return {"ok": True, "message": message, "item": str(caller.name(new))}
         later = "It is filed as soon as GitHub allows; do not send it again."
         return {"ok": True, "message": later, "item": None}
@@ -178,12 +181,18 @@ class ClaimTools:
         done = await self._decide(caller, call, note)
         if not isinstance(done, WorkRefused):
             return success(message.format(caller.name(call.item)), caller.status(call.item))
-        result = await self._refused(caller, done)
+        return await self._refused_holder(caller, call, done, noted=bool(note))
+
+    async def _refused_holder(
+        self, caller: Caller, call: WorkCalled, refused: WorkRefused, noted: bool
+    ) -> Outcome:
+        """The refusal of a call that needs the claim, with what is left to do."""
+        result = await self._refused(caller, refused)
         if lapsed(call, caller.state) and result["work_status"] == Status.READY:
             result["message"] += (
                 " It expired: `claim` with your token takes it back. Then call again."
             )
-        if note and done.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
+        if noted and refused.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
         return result
 
@@ -205,7 +214,9 @@ class ClaimTools:
     async def _refused(self, caller: Caller, message: WorkRefused) -> Outcome:
         lost = message.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
         best = self._backlog.best(caller, None, Selection(caller.works)) if lost else None
-        own = SAME_NAME if lost and message.item in caller.claims() else ""
+        own = ""
+        if lost and message.item in claims_of(caller.holder.agent, caller.state):
+            own = SAME_NAME if message.item in caller.claims() else OTHER_INSTANCE
         return {
             "ok": False,
             "reason": message.reason.value,
