@@ -52,14 +52,14 @@ WITHOUT: Mapping[str, str] = {
     "pull_request_review_comment": "new comments on code are not read",
     "checks: write": "pull requests get no checks",
     "contents: read": "settings in repositories are not read",
-    "actions: read": "failed workflows are not shown",
+    "actions: read": "failed workflows are neither shown nor repaired",
     "merge_queues: read": "checks do not pass in a merge queue",
     "statuses: read": "failed commit statuses are neither shown nor repaired",
     "status": "failed commit statuses are neither shown nor repaired",
-    "check_run": "the buttons of checks do nothing",
+    "check_run": "the buttons of checks do nothing, and failed checks of other CI are not repaired",
     "merge_group": "checks do not pass in a merge queue",
     "push": "changed settings in repositories are noticed late",
-    "workflow_run": "failed workflows are not shown",
+    "workflow_run": "failed workflows are neither shown nor repaired",
 }
 """What does not work without each permission and event."""
 _STRENGTH = {"read": 1, "write": 2, "admin": 3}
