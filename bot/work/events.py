@@ -72,15 +72,19 @@ class WorkStep:
     def openings(self) -> Iterator[Opening]:
         """At most one of those for an item is for each viewer."""
         for item in self.items:
-            if not is_backlog(item, self.after) or taken(item, self.after.state):
-                continue
-            groups = {repos for _, repos in _obstacles(item, self.after, self.before)}
-            if not all(groups):
+            if (groups := self.obstructed_for(item)) is None:
                 continue
             for other, repos in _obstacles(item, self.before, self.after):
                 if not any(group <= repos for group in groups):
                     yield Opening(item, other, repos, tuple(sorted(groups, key=sorted)))
                     groups.add(repos)
+
+    def obstructed_for(self, item: IssueId) -> set[Repos] | None:
+        """Afterwards ``item`` is ready for viewers who see no whole group of these. ``None`` if it is for nobody."""
+        if not is_backlog(item, self.after) or taken(item, self.after.state):
+            return None
+        groups = {repos for _, repos in _obstacles(item, self.after, self.before)}
+        return groups if all(groups) else None
 
 
 _LAST: list[tuple[Transition, WorkStep]] = []

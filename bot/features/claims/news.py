@@ -2,19 +2,27 @@
 
 from collections.abc import Iterator
 
+from bot.features.claims.barriers import policy_barrier
 from bot.features.claims.paths import PATHS, PathsSet, neighbours, overlapping
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
+from bot.state.feature_tables.approvals import approval_of
 from bot.state.feature_tables.claims import CLAIMS
+from bot.vocabulary import IssueId
 from bot.work.changes import touched
-from bot.work.events import work_step
+from bot.work.events import Opening, work_step
 
 READY, EDITED, OVERLAP = "ready", "claim.edited", "claim.overlap"
 
 
 def _ready(step: Transition) -> Iterator[Change]:
     """What an import brings is not new, and its links may still be unread."""
-    for opening in work_step(step).openings():
+    admitted = _admitted(step)
+    openings = [opening for opening in work_step(step).openings() if opening.item not in admitted]
+    for item in admitted:
+        if (groups := work_step(step).obstructed_for(item)) is not None:
+            openings.append(Opening(item, None, frozenset(), tuple(sorted(groups, key=sorted))))
+    for opening in openings:
         if opening.item.repo not in step.before.imports:
             yield Change(
                 READY,
@@ -23,6 +31,20 @@ def _ready(step: Transition) -> Iterator[Change]:
                 also=opening.repos,
                 unless_all=opening.unless_all,
             )
+
+
+def _admitted(step: Transition) -> list[IssueId]:
+    """The issues that agents may take from now on, since they got the required label or an approval."""
+    before, after, rules = step.before, step.after, step.after.policy.agent_rules
+    if not (rules.label or rules.approve_filed or rules.skip_unreadable):
+        return []
+    return sorted(
+        item
+        for item in {*touched(before, step.payload)}
+        if item in before.items and item in after.items and not policy_barrier(item, after)
+        if policy_barrier(item, before)
+        or (rules.skip_unreadable and approval_of(item, after) and not approval_of(item, before))
+    )
 
 
 def _edited(step: Transition) -> Iterator[Change]:
