@@ -10,6 +10,7 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES, Consent
+from bot.state.feature_tables.approvals import APPROVALS, approval_of
 from bot.state.feature_tables.claims import (
     CLAIMS,
     LAPSES,
@@ -228,6 +229,14 @@ def _copy(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
         QUESTIONS.put(branch, fact.item, tuple(moved), index)
 
 
+def _mark(branch: State, fact: MarksObserved, index: Index, now: Instant) -> None:
+    """An approval ends with its label, whoever sets that again."""
+    approved = approval_of(fact.item, branch)
+    MARKS.put(branch, fact.item, fact.marked, index)
+    if approved and not approval_of(fact.item, branch):
+        APPROVALS.drop(branch, fact.item, index)
+
+
 def _register(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:
     if fact.agent is None:
         AGENTS.drop(branch, fact.name, index)
@@ -254,10 +263,7 @@ FOLDS = (
     Fold(NoteAdded, _note),
     Fold(NotesCopied, _copy),
     Fold(HolderAddressed, lambda *_: None),
-    Fold(
-        MarksObserved,
-        lambda branch, fact, index, now: MARKS.put(branch, fact.item, fact.marked, index),
-    ),
+    Fold(MarksObserved, _mark),
     Fold(AgentRegistered, _register),
     Fold(ConsentChanged, _consent),
 )

@@ -32,9 +32,14 @@ def all_agents(state: State) -> list[Agent]:
     return [named[name] for name in sorted(named)]
 
 
+def given_profiles(state: State) -> dict[str, Profile]:
+    """Those of the policy and the terminal, by name."""
+    return {**{one.name: one for one in state.policy.profiles}, **PROFILES.of(state)}
+
+
 def profiles(state: State) -> dict[str, Profile]:
     """The roster, by name: all agents, and the people who have a profile."""
-    given = {**{one.name: one for one in state.policy.profiles}, **PROFILES.of(state)}
+    given = given_profiles(state)
     people = sorted(name for name in given if name.startswith("@"))
     names = (*(one.name for one in all_agents(state)), *people)
     return {name: given.get(name, Profile(name)) for name in names}

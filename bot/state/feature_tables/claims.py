@@ -102,6 +102,10 @@ class Claim:
         """Whether its holder works on ``pull`` again."""
         return self.pull is not None and self.stage in (Stage.CLAIMED, Stage.ENDING)
 
+    def precedes(self, at: Instant) -> bool:
+        """Whether it was made by GitHub's time ``at``, which has whole seconds."""
+        return self.began - self.began % 1_000 <= at
+
     @property
     def until(self) -> Instant | None:
         """When the claim expires without a sign of life; ``None`` in a stage in which it does not expire."""

@@ -11,10 +11,12 @@ from bot.features.awareness.ranking import sentence, signals
 from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
+from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Permission
 from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
+from tests.features.claims.test_news import became_ready
 from tests.replica.harness import place, policy, seeded_store
 from tests.replica.virtual import Course
 
@@ -201,3 +203,55 @@ def test_labels_with_one_digest_keep_their_names() -> None:
 
     labels = [harness.call("ada", Status(item))["labels"] for item in (CHORE, "WAZAA#29")]
     assert labels == [["area/rust"], ["rust"]]
+
+
+def test_two_worktrees_need_no_operator_but_share_a_capacity_that_is_set() -> None:
+    harness = harness_with({"obey_roster": True})
+    items = [harness.open("anna", "WAZAA", title) for title in "ABC"]
+    harness.settle()
+
+    def reason(instance: str, item: str) -> object:
+        return harness.call(f"ada/{instance}", tools.Claim(item)).get("reason")
+
+    assert [*map(reason, ("left", "left", "right"), items)] == [None, "no-capacity", None]
+    harness.staff(ProfileChange("ada", capacity="2"))
+    assert reason("third", CHORE) == "no-capacity"
+
+
+def test_a_bot_does_not_bring_back_the_approval_of_a_removed_label() -> None:
+    harness = harness_with(STRICT)
+    item = outsiders_issue(harness)
+    harness.does(acts.AddLabel, "anna", item, LABEL)
+    harness.does(acts.RemoveLabel, "anna", item, LABEL)
+    harness.does(acts.AddLabel, "renobot", item, LABEL)
+    assert text(harness, item) is None
+
+
+@pytest.mark.parametrize("change", ["edit", "transfer"])
+def test_what_was_filed_with_a_users_token_stays_an_agents(change: str) -> None:
+    harness = harness_with({"approve_filed": True}, polls=True)
+    filed = harness.call("ada", tools.Discovered("A find", item=CHORE))["item"]
+    if change == "edit":
+        now(rest(harness), acts.EditIssue, "anna", filed, None, "Without the marker")
+    else:
+        now(rest(harness), acts.TransferIssue, "anna", filed, place("FLUENCE#1").repo)
+        filed = harness.written([*harness.wait(30 * MINUTE).state.moved.values()][-1])
+
+    refused = rest(harness).call("bob", tools.Claim(filed))
+    assert (refused.get("reason"), refused["origin"]) == ("unapproved", "agent")
+
+
+def test_the_label_and_an_approval_are_news_for_programs() -> None:
+    harness = harness_with(STRICT)
+    item = outsiders_issue(harness)
+    steps = [
+        (acts.AddLabel, "anna", "bug"),
+        (acts.AddLabel, "anna", LABEL),
+        (acts.EditIssue, OUTSIDER, "Another wish"),
+        (acts.Comment, "anna", "/ecos approve-text"),
+    ]
+    counts = []
+    for act, by, words in steps:
+        now(harness, act, by, item, words)
+        counts.append(len(became_ready(rest(harness), OPERATOR, item)))
+    assert counts == [1, 2, 2, 3]

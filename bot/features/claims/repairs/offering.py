@@ -4,7 +4,15 @@ from bot.api.arguments import Outcome
 from bot.api.caller import Caller
 from bot.features.claims.repairs.rules import is_first, may_take
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import REPAIRS, causes, flaws, issue_of, pull_to_repair
+from bot.state.feature_tables.repairs import (
+    REPAIRS,
+    causes,
+    flaws,
+    is_agents,
+    is_own_branch,
+    issue_of,
+    pull_to_repair,
+)
 from bot.vocabulary import IssueId
 from bot.work.status import Status, Work
 
@@ -54,6 +62,15 @@ def with_repair(caller: Caller, claimed: Outcome, pull: IssueId, reasons: list[s
     return {**claimed, "message": message, "pull_request": name, "needs_repair": reasons}
 
 
+def without_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
+    """A sentence for the answer to ``done`` if ``next`` will not give the repairs of ``pull``."""
+    if pull.repo not in caller.works or is_agents(pull, caller.state):
+        return ""
+    if named or not is_own_branch(pull, caller.state):
+        return f" You get no repairs of {caller.name(pull)}: it is from a fork, or not known to be yours."
+    return f" If {caller.name(pull)} is yours, call `done` with it as `pull_request` to get its repairs."
+
+
 async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     """Whether the holder of ``item`` may have opened ``pull``.
 
@@ -62,6 +79,6 @@ async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     snapshot, claim = caller.state.items[pull], CLAIMS.of(caller.state).get(item)
     if caller.holder.login:
         return caller.holder.has_account(snapshot.author.login)
-    if claim is None or snapshot.created_at < claim.began - claim.began % 1_000:
+    if claim is None or not claim.precedes(snapshot.created_at):
         return False
     return (await caller.passage(None, snapshot.author, pull.repo)).origin == "maintainer"

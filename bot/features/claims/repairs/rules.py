@@ -3,6 +3,7 @@
 A repair is a claim of the issue, which expires like any other. It is in review again once its causes are gone.
 """
 
+from bot.features.claims.barriers import Barriers
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End, ItemClaimed
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import Reason
@@ -10,7 +11,7 @@ from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
 from bot.frozen import replace
 from bot.record.kind import Fact
 from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.claims import CLAIMS, Holder, Stage, marked
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder, Stage, marked
 from bot.state.feature_tables.repairs import (
     causes,
     failures,
@@ -29,20 +30,23 @@ def is_first(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool
 
 
 def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: Instant) -> bool:
-    """Others may once the first is gone: it has lost its claim, or was silent for its time since ``pull`` needs repair.
+    """Others may once the first is gone: it is paused, has lost its claim, or was silent for its time since ``pull`` needs repair.
 
-    An agent whose bot account opened ``pull`` without a claim has an hour.
+    An agent whose bot account opened ``pull`` without a claim has an hour. The terminal's work may be a person's.
     """
     claim, repair = CLAIMS.of(state).get(item), repair_of(pull, state)
     if marked(item, state).theirs or (
         claim and (claim.stage is not Stage.IN_REVIEW or not claim.holder.agent)
     ):
         return False
+    if repair.maker == TERMINAL.agent and holder != TERMINAL:
+        return False
     if is_first(holder, item, pull, state):
         return True
     since = min(cause.at for cause in causes(pull, state))
     if claim:
-        return now >= max(since, claim.seen) + claim.lasting
+        paused = Barriers(claim.holder, state).capacity == 0
+        return paused or now >= max(since, claim.seen) + claim.lasting
     unclaimed = not repair.attempts and agent_of_bot(state.items[pull].author.login, state)
     return not unclaimed or now >= since + HOUR
 
@@ -61,7 +65,7 @@ def begun(
     heads = (state.heads.get(pull, ""),)
     repair = replace(
         repair,
-        maker=call.by.agent,
+        maker=repair.maker if call.by == TERMINAL else call.by.agent,
         requests=tuple(replace(r, heads=heads) for r in repair.requests if r.key in handed),
         handed=handed,
         attempts=repair.attempts + 1,

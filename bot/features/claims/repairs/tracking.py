@@ -56,12 +56,14 @@ def _pulls(inbound: Inbound, state: State) -> list[IssueId]:
 
 
 def _maker(pull: IssueId, state: State) -> str:
-    """The agent whose account opened ``pull``: its bot's, or its user's while it holds an issue that this closes."""
-    author = state.items[pull].author
+    """The agent whose account opened ``pull``: its bot's, or its user's while it held an issue that this closes."""
+    author, created = state.items[pull].author, state.items[pull].created_at
     if bot_works_in(author, pull.repo, state) and (agent := agent_of_bot(author.login, state)):
         return agent.name
     claims = (CLAIMS.of(state).get(item) for item in sorted(closed_by(pull, state)))
-    holders = (claim.holder for claim in claims if claim and claim.holder.agent)
+    holders = (
+        claim.holder for claim in claims if claim and claim.holder.agent and claim.precedes(created)
+    )
     return next((holder.agent for holder in holders if holder.has_account(author.login)), "")
 
 

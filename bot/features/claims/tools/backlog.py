@@ -61,6 +61,12 @@ class Backlog:
         allowed = [rank for rank in backlog.ready if rank.item not in barriers]
         return Sorted(allowed, backlog.others), barriers
 
+    def repairs(self, caller: Caller, plan: IssueId | None, wanted: Selection) -> list[IssueId]:
+        """The issues whose repair is the caller's turn, whether or not it may take them."""
+        board = self._board(caller)
+        items = (item for item in repairs_for(caller, board.work) if wanted.has(item, caller.state))
+        return [item for item in items if item in board.sorted(plan).others]
+
     def work(self, caller: Caller) -> Work:
         return self._board(caller).work
 
@@ -78,7 +84,7 @@ class Backlog:
         best: tuple[int, Ranked | None] = 2, None
         board, barrier = self._board(caller), self.screening.known(caller)
         items = board.sorted(plan)
-        repairs = [item for item in repairs_for(caller, board.work) if item in items.others]
+        repairs = self.repairs(caller, plan, wanted)
         answered, others = answered_for(caller.holder, state, caller.ports.now())
         resumed = [rank for rank in items.ready if rank.item in answered] if answered else []
         for one in chain(map(Ranker(board.work).ranked, repairs), resumed, items.ready):

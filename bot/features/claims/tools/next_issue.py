@@ -94,6 +94,9 @@ class NextIssue:
         if room := lack_of_room(caller):
             barriers |= {rank.item: room for rank in allowed.ready}
             counts["ready"] = 0
+        barrier = self._backlog.screening.known(caller)
+        repairs = self._backlog.repairs(caller, plan, wanted)
+        barriers = {item: its for item in repairs if (its := barrier(item) or room)} | barriers
         held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
         message = (
             f"Nothing is ready for {caller.holder}: {held} taken or given back, {blocked} blocked."

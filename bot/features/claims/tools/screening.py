@@ -12,6 +12,7 @@ from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
 from bot.features.claims.texts import barred, skipped
 from bot.orchestrator.decide.writer_rights import Rights, rights_in
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.agents import given_profiles
 from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
 from bot.state.feature_tables.claims import TERMINAL
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId
@@ -84,7 +85,8 @@ class Screening:
 
     async def refusal(self, caller: Caller, item: IssueId) -> Outcome | None:
         """Why the caller may not claim ``item``, by the rights as they are now."""
-        room = None if item in caller.claims() else lack_of_room(caller)
+        own = caller.claims().get(item)
+        room = None if own and own.until else lack_of_room(caller)
         barrier = room or Barriers(caller.holder, caller.state).at(item)
         if barrier is not None:
             return _refusal(caller, item, barrier)
@@ -95,11 +97,13 @@ class Screening:
 
 
 def lack_of_room(caller: Caller) -> Barrier | None:
-    """Claims in review use no capacity. All instances of an agent share it."""
+    """Claims in review use no capacity. All instances of an agent share it, unless it has no profile."""
     capacity = Barriers(caller.holder, caller.state).capacity
     if capacity is None:
         return None
-    claims = claims_of(caller.holder.agent, caller.state).values()
+    agent, state = caller.holder.agent, caller.state
+    instance = None if agent in given_profiles(state) else caller.holder.instance
+    claims = claims_of(agent, state, instance).values()
     if sum(claim.until is not None for claim in claims) < capacity:
         return None
     return Barrier.NO_CAPACITY if capacity else Barrier.PAUSED

@@ -12,7 +12,12 @@ from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.repairs.offering import is_callers, repairable, with_repair
+from bot.features.claims.repairs.offering import (
+    is_callers,
+    repairable,
+    with_repair,
+    without_repairs,
+)
 from bot.features.claims.repairs.report import RecentFeedback
 from bot.features.claims.rules import act, forbidden, hindrances, lapsed
 from bot.features.claims.texts import refusal
@@ -140,9 +145,14 @@ class ClaimTools:
         call = replace(
             _call(caller, Verb.DONE, item, asked.token), pull=pull, own_pull=own, posted=posted
         )
-        waits = pull or deciding_pull(item, caller.state)
+        deciding = deciding_pull(item, caller.state)
+        waits = pull or deciding
         message = "{} is left to its pull request." if waits else "{} is closed in a moment."
-        return await self._answer(caller, call, message, note)
+        outcome = await self._answer(caller, call, message, note)
+        left_to = pull or (deciding.id if deciding and deciding.is_open_pull else None)
+        if outcome["ok"] and left_to:
+            outcome["message"] += without_repairs(caller, left_to, named=pull is not None)
+        return outcome
 
     async def discovered(self, caller: Caller, asked: tools.Discovered) -> Outcome:
         held = [one for one, claim in caller.claims().items() if claim.until]

@@ -5,12 +5,14 @@ from typing import Any
 
 import pytest
 
+from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools.arguments import Claim, Done, Inbox, Next, Release
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import MOST_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
-from tests.features.claims.harness import MINUTE
+from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
+from tests.replica.harness import policy
 
 FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]
 CI = pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
@@ -202,3 +204,57 @@ def test_a_merge_ends_the_repair_and_leaves_no_row(shift: Shift) -> None:
     shift.settle()
     assert not shift.call("ada", Inbox())["claims"]
     assert not REPAIRS.of(shift.state)
+
+
+def test_an_older_pull_request_of_the_agents_user_stays_theirs() -> None:
+    shift = Shift()
+    shift.do(replace(OPENING, by="tom"))
+    shift.call("toms", Claim(ISSUE))
+    shift.rewrite("tom", PULL, "Closes #31")
+    shift.fail()
+    assert (shift.status(ISSUE), shift.repairs("toms")) == ("in-review toms", [])
+
+
+def test_done_says_when_a_pull_request_gets_no_repairs() -> None:
+    shift = Shift()
+    token = shift.call("ada", Claim(ISSUE))["token"]
+    shift.do(replace(OPENING, body="Closes #31"))
+    assert "with it as `pull_request`" in shift.call("ada", Done(ISSUE, token))["message"]
+    assert "repair" not in shift.call("ada", Done(ISSUE, token, pull_request=PULL))["message"]
+    shift.fail()
+    assert shift.repairs() == FAILED
+
+    shift = Shift()
+    token = shift.call("ada", Claim(ISSUE))["token"]
+    shift.do(replace(OPENING, fork=True))
+    assert "no repairs" in shift.call("ada", Done(ISSUE, token, pull_request=PULL))["message"]
+
+
+def ruled(**rules: Any) -> Shift:
+    return Shift(policy=replace(policy(agent_rules=rules), agents=AGENTS))
+
+
+def test_a_paused_agent_neither_takes_nor_keeps_a_repair() -> None:
+    shift = ruled(obey_roster=True)
+    shift.deliver()
+    shift.staff(ProfileChange("ada", capacity="0"))
+    shift.fail()
+    assert shift.call("ada", Claim(ISSUE)).get("reason") == "paused"
+    assert "is paused" in shift.next()["message"]
+    assert shift.repairs("bob") == FAILED
+
+
+def test_next_says_why_it_skips_a_repair() -> None:
+    shift = ruled(label="agent-ready")
+    shift.does(acts.AddLabel, "anna", ISSUE, "agent-ready")
+    shift.deliver()
+    shift.does(acts.RemoveLabel, "anna", ISSUE, "agent-ready")
+    shift.fail()
+    assert f"{ISSUE}): agents need the label" in shift.next()["message"]
+
+
+def test_what_a_person_finished_on_the_terminal_goes_to_no_agent() -> None:
+    shift = Shift()
+    shift.call("terminal", Release(ISSUE, shift.deliver("terminal")))
+    shift.fail()
+    assert [shift.repairs(one) for one in ("bob", "terminal")] == [[], FAILED]
