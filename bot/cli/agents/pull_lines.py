@@ -8,7 +8,7 @@ from bot.cli.output.formatting import one_line
 
 def about_pull(entry: Mapping[str, Any]) -> Iterator[str]:
     """The words for the fields of a pull request, a failed check or a review; none for other entries."""
-    if "url" in entry:
+    if "name" in entry:
         yield f"{one_line(entry['name'] or 'a check')} failed"
         yield from filter(None, (one_line(entry["url"] or ""),))
     if entry.get("branch"):

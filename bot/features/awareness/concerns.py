@@ -12,8 +12,9 @@ from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
 from bot.state.cycles import components, cycle_through
 from bot.state.feature_tables.approvals import awaits_approval
-from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, marked
+from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, closers, marked
 from bot.state.feature_tables.holds import excess_releases, open_question
+from bot.state.feature_tables.repairs import causes, failures, is_given_up, repair_of
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
 from bot.work.order import is_backlog
 from bot.work.plan import can_be_closed, progress
@@ -36,6 +37,19 @@ def held(item: IssueId, work: OpenWork) -> Signal | None:
     if times := excess_releases(item, work.state):
         weight = 1 + len(work.around(item).dependents)
         return Signal(Concern.GIVEN_BACK, item, times[-1], (), (len(times),), weight)
+    return None
+
+
+def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:
+    """The signal for the issue of a pull request that agents will not repair any more."""
+    for pull in sorted(closers(item, work.state)):
+        if pull.repo in work.seen and is_given_up(pull, work.state):
+            since = min(cause.at for cause in causes(pull, work.state) + failures(pull, work.state))
+            weight, times = (
+                1 + len(work.around(item).dependents),
+                repair_of(pull, work.state).attempts,
+            )
+            return Signal(Concern.UNREPAIRED, item, since, (), (times,), weight)
     return None
 
 

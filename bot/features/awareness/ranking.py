@@ -25,6 +25,7 @@ _WITHOUT_NAMES = {
     Concern.CLOSABLE,
     Concern.GIVEN_BACK,
     Concern.UNAPPROVED,
+    Concern.UNREPAIRED,
 }
 _IDLE = {
     *_ASKED,
@@ -73,7 +74,7 @@ def _found(
     for item in items:
         yield concerns.held(item, work)
         yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
-        yield concerns.unapproved(item, work)
+        yield from (concerns.unapproved(item, work), concerns.unrepaired(item, work))
     for item in planned:
         if item in work.masters:
             yield from (concerns.stalled_path(item, work), concerns.scope(item, work))

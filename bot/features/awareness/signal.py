@@ -13,6 +13,7 @@ class Concern(StrEnum):
     QUESTION = "question"
     NOT_PLANNED = "not-planned"
     GIVEN_BACK = "given-back"
+    UNREPAIRED = "unrepaired"
     CIRCLE = "circle"
     DROPPED = "dropped"
     CRITICAL_PATH = "critical-path"
@@ -30,6 +31,7 @@ FIGURES = {
     Concern.QUESTION: (),
     Concern.NOT_PLANNED: (),
     Concern.GIVEN_BACK: ("times",),
+    Concern.UNREPAIRED: ("times",),
     Concern.CIRCLE: ("others", "of_parts"),
     Concern.CRITICAL_PATH: ("waiting", "has_worker"),
     Concern.UNBLOCKED: ("days",),

@@ -148,7 +148,9 @@ class ConsentChanged(Fact):
 
 
 def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
-    claim = Claim(fact.holder, fact.token or index, fact.lasting, now, began=now)
+    resumed = LAPSED.of(branch).get(fact.item) if fact.token else None
+    began = resumed.began if resumed else now
+    claim = Claim(fact.holder, fact.token or index, fact.lasting, now, began=began)
     CLAIMS.put(branch, fact.item, claim, index)
     LAPSED.discard(branch, fact.item)
     OFFERS.drop(branch, fact.item, index)

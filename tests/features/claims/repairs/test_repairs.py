@@ -11,6 +11,7 @@ from bot.state.feature_tables.repairs import MOST_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
+from tests.features.claims.test_holds import brief
 
 FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]
 CI = pytest.mark.parametrize("report", [acts.SetStatus, acts.EndCheck, acts.EndWorkflow])
@@ -62,6 +63,7 @@ def test_done_answers_a_failure_but_not_one_that_came_later(shift: Shift) -> Non
     shift.finish()
     shift.fail()
     assert not shift.repairs()
+    assert "still needs work after 2 repairs" in brief(shift)[0]
 
 
 def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
@@ -71,6 +73,10 @@ def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
         given.append(shift.repairs())
         shift.push()
     assert given == [*[FAILED] * MOST_REPAIRS, []]
+    assert not brief(shift)
+    shift.fail()
+    assert "still needs work after 3 repairs" in brief(shift)[0]
+    shift.push()
     shift.says("tom", PULL, "/ecos repair")
     shift.push()
     assert shift.repairs() == ASKED
