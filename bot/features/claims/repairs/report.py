@@ -122,10 +122,16 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
     written = sorted(filter(_time, feedback.texts), key=lambda text: (_time(text), text.id))
     rows = await asyncio.gather(*(_row(caller, pull, text, bool(branch)) for text in written))
     reviews = [row for row in rows if row]
+    author = caller.state.items[pull].author if pull in caller.state.items else None
+    origin = (await caller.passage(None, author, pull.repo)).origin
+    for row in reviews:
+        if "path" in row:
+            row["path_origin"] = origin
     result.pulls.append(
         {
             "item": name,
-            "branch": branch,
+            "branch": branch and without_invisible(branch),
+            "branch_origin": origin,
             "commit": commit,
             "conflicts": None if mergeable is None else not mergeable,
             "verdicts": {row["by"]: row["verdict"] for row in reviews if "verdict" in row},

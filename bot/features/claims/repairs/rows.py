@@ -4,10 +4,14 @@ from typing import NotRequired, TypedDict
 
 
 class PullDetails(TypedDict, total=False):
-    """``branch`` is null for a fork. ``conflicts`` is null while unknown. ``verdicts``: the newest, by login."""
+    """``branch`` is null for a fork. ``conflicts`` is null while unknown. ``verdicts``: the newest, by login.
+
+    ``branch_origin``, and ``path_origin`` of a review: that of the pull request's author, who chose these names.
+    """
 
     item: str
     branch: str | None
+    branch_origin: str
     commit: str | None
     conflicts: bool | None
     verdicts: dict[str, str]
@@ -35,5 +39,6 @@ class ReviewRow(TypedDict):
     text: str | None
     verdict: NotRequired[str]
     path: NotRequired[str]
+    path_origin: NotRequired[str]
     line: NotRequired[int | None]
     cut: NotRequired[bool]
