@@ -164,12 +164,19 @@ def test_an_edit_of_a_review_tells_what_it_replaced_and_when() -> None:
 
 
 @pytest.mark.parametrize(
-    ("action", "body"), [("submitted", None), ("submitted", ""), ("dismissed", "/ecos help")]
+    ("action", "body"), [("submitted", None), ("submitted", "")]
 )
 def test_a_review_that_says_nothing_new_is_ignored(action: str, body: str | None) -> None:
     document = payload(action, pull_request=PULL_REQUEST, review=REVIEW | {"body": body})
 
     assert isinstance(meaning("pull_request_review", document), Ignored)
+
+
+def test_a_dismissal_brings_no_text() -> None:
+    review = REVIEW | {"body": "/ecos help"}
+    document = payload("dismissed", pull_request=PULL_REQUEST, review=review)
+
+    assert type(inbound("pull_request_review", document)).__name__ == "ReviewDismissed"
 
 
 @pytest.mark.parametrize(
@@ -448,7 +455,7 @@ def test_a_listed_repository_is_private_unless_said_otherwise(private: bool | No
     ("event", "action"),
     [
         ("ping", None),
-        ("status", None),
+        ("watch", None),
         ("no such event", "created"),
         ("issue_comment", "pinned"),
         ("repository", None),

@@ -66,8 +66,6 @@ class Sentences(LogText):
                 return f"{source.sender.login} {verb} {self.place(Origin(item.id, comment.id))}"
             case CommentDeleted(source, item, comment):
                 return f"{source.sender.login} deleted {self.place(Origin(item.id, comment))}"
-            case ReviewDismissed(source, item, review):
-                return f"{source.sender.login} dismissed {self.place(Origin(item, review))}"
             case ItemWritten(source, item, change):
                 return f"{source.sender.login}: {self.item(item.id)} {change.value}"
             case ItemDeleted(source, item):
@@ -86,20 +84,8 @@ class Sentences(LogText):
                 moved = f"{len(added)} repositories listed, {len(removed)} gone"
                 state = ", suspended" if inbound.suspended else ""
                 return f"{by}: installation of {account.login} {change.value}{state}, {moved}"
-            case CheckAsked(source, commit, button=button):
-                asked = f"pressed {quoted(button)} in" if button else "asked again for"
-                return f"{source.sender.login} {asked} a check of {commit[:7]}"
-            case MergeGroupChanged(_, pull, commit, present=present):
-                verb = "tries out" if present else "no longer tries out"
-                return f"the merge queue {verb} {self.item(pull)} as {commit[:7]}"
-            case Pushed(source, files, numbers):
-                changed = files or [f"#{number}" for number in numbers]
-                return f"{source.sender.login} pushed changes of {', '.join(changed)}"
-            case WorkflowRan(_, run):
-                name = f" {self.text(run.name)}" if run.name else ""
-                return (
-                    f"{run.kind}{name} {'failed' if run.failed else 'passed'} on {run.commit[:7]}"
-                )
+            case ReviewDismissed() | CheckAsked() | MergeGroupChanged() | Pushed() | WorkflowRan():
+                return self._about_code(inbound)
             case OperatorSpoke(operator, words):
                 return f"{operator} typed on the terminal: {quoted(' '.join(words))}"
             case TextDue(_, origin):
@@ -114,6 +100,27 @@ class Sentences(LogText):
                 return sentence(inbound, self)
             case _:
                 assert_never(inbound)
+
+    def _about_code(
+        self, inbound: ReviewDismissed | CheckAsked | MergeGroupChanged | Pushed | WorkflowRan
+    ) -> str:
+        match inbound:
+            case ReviewDismissed(source, item, review):
+                return f"{source.sender.login} dismissed {self.place(Origin(item, review))}"
+            case CheckAsked(source, commit, button=button):
+                asked = f"pressed {quoted(button)} in" if button else "asked again for"
+                return f"{source.sender.login} {asked} a check of {commit[:7]}"
+            case MergeGroupChanged(_, pull, commit, present=present):
+                verb = "tries out" if present else "no longer tries out"
+                return f"the merge queue {verb} {self.item(pull)} as {commit[:7]}"
+            case Pushed(source, files, numbers):
+                changed = files or [f"#{number}" for number in numbers]
+                return f"{source.sender.login} pushed changes of {', '.join(changed)}"
+            case WorkflowRan(_, run):
+                name = f" {self.text(run.name)}" if run.name else ""
+                return (
+                    f"{run.kind}{name} {'failed' if run.failed else 'passed'} on {run.commit[:7]}"
+                )
 
     def asked(self, observed: Observed, inbound: Inbound | None) -> list[str]:
         """What GitHub was asked and how it answered. The names of people are taken from ``inbound``."""

@@ -96,13 +96,15 @@ def test_what_is_wrong_is_said_with_how_to_mend_it(spoil: Spoil, line: str) -> N
 
 def test_what_an_installation_has_not_accepted_is_named_with_what_does_not_work() -> None:
     told, few = bodies(), {**PERMISSIONS, "pull_requests": "read"}
+    del few["statuses"]
     told[INSTALLATIONS][0] |= {"permissions": few, "events": [*EVENTS[:1], *EVENTS[2:-1]]}
     found = [one for one in looked_at(told) if one.about == "installation gerivdb"]
 
     lacks = {
         "permission pull_requests: write": "wrong",
+        "permission statuses: read": "warn",
         "event issue_comment": "wrong",
-        "event workflow_run": "warn",
+        "event status": "warn",
     }
     for one, (name, verdict) in zip(found, lacks.items(), strict=True):
         without = WITHOUT[name.partition(" ")[2]]
