@@ -163,9 +163,7 @@ def test_an_edit_of_a_review_tells_what_it_replaced_and_when() -> None:
     assert told.updated_at == Instant(1767323048000)
 
 
-@pytest.mark.parametrize(
-    ("action", "body"), [("submitted", None), ("submitted", "")]
-)
+@pytest.mark.parametrize(("action", "body"), [("submitted", None), ("submitted", "")])
 def test_a_review_that_says_nothing_new_is_ignored(action: str, body: str | None) -> None:
     document = payload(action, pull_request=PULL_REQUEST, review=REVIEW | {"body": body})
 
