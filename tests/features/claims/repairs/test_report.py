@@ -9,10 +9,10 @@ from bot.cli.agents.work import LINES
 from bot.features.claims.tools.arguments import Context, Inbox
 from bot.github.port import Answer, Call
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
 from tests.features.claims.harness import operation_of
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
-from tests.replica.virtual import Port
 
 ASKING = pytest.mark.parametrize("asked", [Context(ISSUE), Context(PULL), Inbox()])
 
