@@ -83,8 +83,8 @@ def test_every_recording_of_ours_is_translated(recordings: Recordings) -> None:
     translated = [meaning(event, spelled(example)) for event, example in ours]
 
     assert len(recordings) == 329
-    assert len(ours) == 131
-    assert translated.count(None) == 27, (
+    assert len(ours) == 135
+    assert translated.count(None) == 24, (
         "reviews without words of their own, checks that nobody asked for, pushes and runs that change nothing"
     )
     assert Counter(type(t.inbound).__name__ for t in translated if t) == {
@@ -97,7 +97,8 @@ def test_every_recording_of_ours_is_translated(recordings: Recordings) -> None:
         "InstallationChanged": 10,
         "CheckAsked": 5,
         "MergeGroupChanged": 2,
-        "WorkflowRan": 2,
+        "WorkflowRan": 8,
+        "ReviewDismissed": 1,
     }
 
 
@@ -216,7 +217,7 @@ def test_every_recording_is_answered_at_the_front_door(recordings: Recordings) -
             for event, body in ((event, spelled(example)) for event, example in recordings)
         )
 
-    assert answers == {202: 104, 204: 225}
+    assert answers == {202: 111, 204: 218}
     assert len(house.committed) == 104
 
 
