@@ -255,3 +255,14 @@ def test_the_label_and_an_approval_are_news_for_programs() -> None:
         now(harness, act, by, item, words)
         counts.append(len(became_ready(rest(harness), OPERATOR, item)))
     assert counts == [1, 2, 2, 3]
+
+
+def test_a_claim_in_a_repository_that_was_hidden_uses_no_capacity() -> None:
+    """Else the agent would learn when it ends, and could not release it to make room."""
+    harness = harness_with({"obey_roster": True})
+    harness.says("tom", "WAZAA#29", "/ecos agent toms")
+    assert harness.call("toms", tools.Claim("Vault#7"))["ok"]
+    assert harness.call("toms/left", tools.Claim(CHORE))["reason"] == "no-capacity"
+    harness.act(acts.SetRole("anna", place("Vault#7").repo, "tom", Permission.NONE))
+
+    assert rest(harness).call("toms", tools.Claim(CHORE))["ok"]

@@ -1,0 +1,95 @@
+"""Waiting in ``next`` and the news for holders, at a follower and without webhooks."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.claims.tools import next_issue
+from bot.features.claims.tools.arguments import Ask, Claim, Inbox, Next, Release
+from bot.features.sessions.yjs.store import Store
+from bot.lab.sandbox import acts
+from bot.vocabulary import HOUR
+from tests.features.claims.group import GroupHarness
+from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import place, policy
+
+CHORE, BLOCKER = "WAZAA#31", "FLUENCE#20"
+WAITING = Next(repository="WAZAA", wait=600)
+
+
+@pytest.fixture(autouse=True)
+def only_woken(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A waiting call does not look again by itself."""
+    monkeypatch.setattr(next_issue, "RECHECK", HOUR / 1_000)
+
+
+def test_a_call_at_a_follower_is_woken_and_outlasts_the_leader() -> None:
+    group = GroupHarness()
+    token = group.call("reno", Claim(CHORE))["token"]
+    calls = [group.begin_at(1, "ada", WAITING), group.begin_at(2, "bob", WAITING)]
+    group.wait(MINUTE)
+    group.begin_at(0, "reno", Release(CHORE, token))
+    group.wait(2_000)
+    (served,), (left,) = ([call for call in calls if call.done() is done] for done in (True, False))
+    assert served.result()["item"] == f"gerivdb/{CHORE}"
+
+    group.die()
+    item = group.open("anna", "WAZAA", "New")
+    group.wait(MINUTE)
+
+    assert left.result()["item"] == f"gerivdb/{item}"
+
+
+class Polled(PollingHarness, AgentHarness):
+    def __init__(self, user: str | None) -> None:
+        self._edits = Store(None)
+        PollingHarness.__init__(self, user, policy=replace(policy(), agents=AGENTS))
+
+
+@pytest.fixture(params=["anna", None], ids=["token", "App"])
+def polled(request: pytest.FixtureRequest) -> Polled:
+    return Polled(request.param)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("change", ["opened", "unblocked", "answered"])
+def test_a_poll_wakes_a_waiting_call(polled: Polled, change: str) -> None:
+    item = CHORE
+    if change == "answered":
+        polled.call("ada", Ask(CHORE, "Which?", polled.call("ada", Claim(CHORE))["token"]))
+    else:
+        polled.say("anna", CHORE, f"Depends on {BLOCKER}")
+    call = polled.catch_up().begin("ada", WAITING)
+    polled.catch_up()
+    assert not call.done()
+
+    if change == "opened":
+        item = polled.open("anna", "WAZAA", "New")
+    elif change == "unblocked":
+        polled.act(acts.CloseIssue("anna", place(BLOCKER).repo, place(BLOCKER).number))
+    else:
+        polled.say("anna", CHORE, "The first")
+    polled.catch_up()
+
+    assert call.result()["item"] == f"gerivdb/{item}"
+
+
+@pytest.mark.long
+def test_a_poll_tells_the_holder_of_each_edit_once(polled: Polled) -> None:
+    def edits() -> list[tuple[bool, bool]]:
+        events = polled.catch_up().catch_up().call("ada", Inbox())["events"]
+        edited = (event for event in events if event["type"] == "claim.edited")
+        return [(event["title"], event["body"]) for event in edited]
+
+    chore = place(CHORE)
+    polled.call("ada", Claim(CHORE))
+    polled.act(acts.AddLabel("tom", chore.repo, chore.number, "P0"))
+    assert edits() == []
+    polled.rewrite("anna", CHORE, "Do something else")
+    assert edits() == [(False, True)]
+    polled.act(acts.EditIssue("tom", chore.repo, chore.number, title="Another chore"))
+    assert edits() == [(True, False)]
+    polled.say("tom", CHORE, "Any news?")
+    polled.restart(polled.course.token and "anna")
+    assert edits() == []
