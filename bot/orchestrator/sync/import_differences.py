@@ -29,6 +29,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.text import Place
+from bot.state.feature_tables.holds import open_question
 from bot.state.kept import own_comment
 from bot.state.model import Repository
 from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
@@ -128,6 +129,7 @@ def kept_comments(work: Import, item: IssueId) -> set[CommentId]:
     kept = {one.comment for one in origins if state.statements[one].text is not None}
     if not work.scans:
         kept |= {*work.context.history.comments_at(item), own_comment(item, state) or CommentId(0)}
+        kept |= {question.comment} if (question := open_question(item, state)) else set()
     return {one for one in kept if one and comment_of(one)[0] is not CommentKind.REVIEW}
 
 

@@ -198,6 +198,17 @@ def test_with_a_users_token_only_the_users_own_comment_answers() -> None:
     assert thread(harness)[1] == ("answer", "maintainer", "UUID")
 
 
+@pytest.mark.long
+def test_polling_finds_that_a_question_was_deleted() -> None:
+    harness = WithAgents()
+    harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
+    harness.catch_up().catch_up()
+    harness.act(acts.DeleteComment("anna", harness.own_comments(CHORE)[0].id))
+    harness.catch_up().catch_up()
+
+    assert CHORE in harness.ready()
+
+
 @pytest.mark.parametrize("limited", [True, False])
 def test_an_issue_that_was_given_back_three_times_waits_for_a_person(limited: bool) -> None:
     harness = strict() if limited else AgentHarness()
