@@ -218,7 +218,7 @@ def test_every_recording_is_answered_at_the_front_door(recordings: Recordings) -
         )
 
     assert answers == {202: 111, 204: 218}
-    assert len(house.committed) == 104
+    assert len(house.committed) == 111
 
 
 @given(st.integers(0, 2**64))

@@ -16,7 +16,8 @@ class Polling:
 
     ``repositories``: how often those are listed; ``retry``: at least, while GitHub does not answer. ``relations``,
     ``deletions``: how often they are looked for. ``overlap``: how late a list may show a change. ``per_minute``: the
-    requests while nothing changes. ``wait``: how long a change is left to its webhook; 0 if none come.
+    requests while nothing changes, besides 12 for CI. ``wait``: how long a change is left to its webhook; 0 if none
+    come.
     """
 
     active: Duration = Duration(10_000)
@@ -28,7 +29,7 @@ class Polling:
     relations: Duration = HOUR
     deletions: Duration = DAY
     overlap: Duration = Duration(5 * 60_000)
-    per_minute: int = 270
+    per_minute: int = 258
     wait: Duration = Duration(0)
 
     @property

@@ -99,10 +99,13 @@ def test_commands_are_answered_soon(user: str | None) -> None:
 @pytest.mark.long
 @WAYS
 def test_idle_polling_leaves_the_rate_limit_to_others(user: str | None) -> None:
-    """As many repositories are active as can be. The first hour reads each list once, so it is left out."""
+    """As many repositories are active as can be, and the CI of their linked pull requests is read too.
+
+    The first hour reads each list once, so it is left out.
+    """
     harness = _started(user)
     for number in range(30):
-        harness.say("gerivdb", f"r{number}#2", "Hello")
+        harness.say("gerivdb", f"r{number}#5", "Uses #2")
     began = harness.wait(HOUR + 5 * MINUTE).now
     requests = harness.wait(2 * HOUR).requests(began)
     a_minute = _most([request.at for request in requests], MINUTE)
