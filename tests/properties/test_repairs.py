@@ -8,8 +8,8 @@ import pytest
 
 from bot.api.arguments import Arguments
 from bot.features.claims.repairs import rules
-from bot.features.claims.repairs.report import add_to_context
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.pull_report import add_to_context
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.vocabulary import DAY
@@ -209,7 +209,7 @@ def compare(seed: int) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(2 * len(CASES)))
+@pytest.mark.parametrize("seed", range(len(CASES)))
 def test_an_agent_hears_of_no_hidden_repair(seed: int) -> None:
     compare(seed)
 

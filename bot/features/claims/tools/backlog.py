@@ -12,10 +12,10 @@ from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.barriers import Barrier, Barriers
 from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
-from bot.features.claims.repairs.offering import repairable, repairs_for, why_repair
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.repairs import repairable, repairs_for, why_repair
 from bot.features.claims.tools.screening import Screening, explained
 from bot.features.claims.tools.waiting import WaitingCalls
 from bot.messaging.events.formats import timestamp
@@ -89,7 +89,11 @@ class Backlog:
         answered, others = answered_for(caller.holder, state, caller.ports.now())
         resumed = [rank for rank in items.ready if rank.item in answered] if answered else []
         for one in chain(map(Ranker(board.work).ranked, repairs), resumed, items.ready):
-            if one.item in self._asked or one.item in skipped or not wanted.has(one.item, state):
+            # Others who ask for the caller's own repair are refused, so it does not wait for them.
+            asked = one.item in self._asked and not (
+                one.item in repairs and one.item in caller.claims()
+            )
+            if asked or one.item in skipped or not wanted.has(one.item, state):
                 continue
             if barrier(one.item):
                 continue

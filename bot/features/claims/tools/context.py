@@ -11,10 +11,10 @@ from bot.api.caller import Caller
 from bot.api.fitting import fitted
 from bot.errors import Outage
 from bot.features.claims.facts import NOTES
-from bot.features.claims.repairs.report import add_to_context
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.finished import how_finished
 from bot.features.claims.tools.holds import questions
+from bot.features.claims.tools.pull_report import add_to_context
 from bot.github import changes, reader
 from bot.github.changes import ChangedComment
 from bot.github.objects import NOBODY, actor, instant

@@ -4,10 +4,10 @@ from typing import cast
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
-from bot.features.claims.repairs.report import RecentFeedback, for_inbox
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import offered, offers_to
 from bot.features.claims.tools.overlaps import overlaps
+from bot.features.claims.tools.pull_report import RecentFeedback, for_inbox
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.inbox import unread
 from bot.state.feature_tables.claims import Claim

@@ -12,13 +12,6 @@ from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.repairs.offering import (
-    is_callers,
-    repairable,
-    with_repair,
-    without_repairs,
-)
-from bot.features.claims.repairs.report import RecentFeedback
 from bot.features.claims.rules import act, forbidden, hindrances, lapsed
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
@@ -32,6 +25,13 @@ from bot.features.claims.tools.holds import HoldTools
 from bot.features.claims.tools.inbox import inbox
 from bot.features.claims.tools.next_issue import NextIssue
 from bot.features.claims.tools.overlaps import claim_with_paths
+from bot.features.claims.tools.pull_report import RecentFeedback
+from bot.features.claims.tools.repairs import (
+    is_callers,
+    repairable,
+    with_repair,
+    without_repairs,
+)
 from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
