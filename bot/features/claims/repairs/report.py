@@ -119,9 +119,14 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
     branch = head.ref if head and head.repo and head.repo.id == pull.repo else None
     commit = head.sha if head else caller.state.heads.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
-    written = sorted(filter(_time, feedback.texts), key=lambda text: (_time(text), text.id))
+    said = (text for text in feedback.texts if _time(text) and _says_something(caller, text))
+    written = sorted(said, key=lambda text: (_time(text), text.id))
     rows = await asyncio.gather(*(_row(caller, pull, text, bool(branch)) for text in written))
     reviews = [row for row in rows if row]
+    if withheld := len(rows) - len(reviews):
+        result.left_out["untrusted_reviews"] = (
+            int(result.left_out.get("untrusted_reviews", 0)) + withheld
+        )
     author = caller.state.items[pull].author if pull in caller.state.items else None
     origin = (await caller.passage(None, author, pull.repo)).origin
     for row in reviews:
@@ -159,15 +164,20 @@ def _time(text: Review | Comment) -> Instant:
     return instant(at) if at else Instant(0)
 
 
+def _says_something(caller: Caller, text: Review | Comment) -> bool:
+    """Not what ecos wrote, nor a mere command."""
+    app, body = caller.state.app, (text.body or "").strip()
+    if app and actor(text.user, GHOST).id == app.user:
+        return False
+    mere_command = body.startswith("/ecos ") and "\n" not in body
+    return bool((isinstance(text, Review) and text.verdict) or (body and not mere_command))
+
+
 async def _row(
     caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool
 ) -> ReviewRow | None:
-    """``None`` for what ecos or an outsider wrote, and for what says nothing."""
-    author, app, body = actor(text.user, GHOST), caller.state.app, (text.body or "").strip()
-    verdict = text.verdict if isinstance(text, Review) else None
-    mere_command = body.startswith("/ecos ") and "\n" not in body
-    if (app and author.id == app.user) or not (verdict or (body and not mere_command)):
-        return None
+    """``None`` for what the caller may not read."""
+    author, verdict = actor(text.user, GHOST), text.verdict if isinstance(text, Review) else None
     passage = await caller.comment(pull, text.body or "", author, _time(text))
     if not passage.readable:
         return None

@@ -30,7 +30,7 @@ def is_first(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool
 
 
 def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: Instant) -> bool:
-    """Others may once the first is gone: it is paused, has lost its claim, or was silent for its time since ``pull`` needs repair.
+    """Others may once the first is gone: paused, without its claim, or silent for its time since the need arose.
 
     An agent whose bot account opened ``pull`` without a claim has an hour. The terminal's work may be a person's.
     """

@@ -231,7 +231,13 @@ def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkC
 
 def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
     """The pull request that ``words`` name. One that is hidden from the readers of ``item`` cannot hold it."""
-    state, named = caller.state, caller.workable(words) if words else None
+    try:
+        state, named = caller.state, caller.item(words) if words else None
+    except UserMistake as mistake:
+        raise UserMistake(
+            f"{mistake}. If you have just opened it, ecos may not know it yet: call again in a minute"
+        ) from None
+    named = named and caller.may_work_on(named)
     if named is not None and not state.items[named].is_open_pull:
         raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
     if named is not None and state.policy.agent_rules.check_pull_request:

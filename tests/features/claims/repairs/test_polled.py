@@ -5,7 +5,8 @@ from typing import Any
 
 import pytest
 
-from bot.features.claims.tools.arguments import Context
+from bot.errors import UserMistake
+from bot.features.claims.tools.arguments import Context, Done, Inbox
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits, Polling
@@ -81,3 +82,13 @@ def test_many_pull_requests_cost_few_requests(shift: Shift) -> None:
     assert 60 < len(reads) <= 12 * (shift.now - began) / MINUTE
     counted = sum(request.status != 304 for request in reads)
     assert counted <= (5 if shift.course.token else 200), "an App loses its ETags each hour"
+
+
+def test_done_right_after_the_opening_says_to_call_again(shift: Shift) -> None:
+    (claim,) = shift.call("ada", Inbox())["claims"]
+    number = shift.act(acts.OpenPull("anna", WAZAA, "Another fix", "")).number
+    done = Done(ISSUE, claim["token"], pull_request=f"WAZAA#{number}")
+    with pytest.raises(UserMistake, match="call again"):
+        shift.call("ada", done)
+    shift.settle()
+    assert shift.call("ada", done)["ok"]

@@ -56,6 +56,7 @@ def test_the_branch_checks_conflicts_and_reviews(shift: Shift, asked: Any) -> No
         ("Rename it", "maintainer", None),
     ]
     assert "EVIL" not in json.dumps(answer)
+    assert answer["left_out"]["untrusted_reviews"] == 2
     printed = "\n".join(LINES[operation_of(asked)](answer))
     for words in ("branch fix-login, has conflicts", "ci/build failed", "README.md:1", "Rename it"):
         assert words in printed
