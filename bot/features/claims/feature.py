@@ -23,7 +23,7 @@ from bot.features.claims.teams import offers
 from bot.features.claims.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
-from bot.state.feature_tables.claims import FILERS, HOLDING
+from bot.state.feature_tables.claims import HOLDING
 from bot.state.feature_tables.holds import HOLDS
 
 CLAIMING = Feature(
@@ -41,7 +41,6 @@ CLAIMING = Feature(
     tables=(
         *HOLDING,
         *HOLDS,
-        FILERS,
         filing.UNPLACED,
         NOTES,
         LAPSED,

@@ -25,7 +25,7 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.feature_tables.claims import FILERS, Holder
+from bot.state.feature_tables.claims import Holder
 from bot.state.fold.facts import Fold
 from bot.state.fold.receipts import Receipt
 from bot.state.model import Declaration, State
@@ -90,7 +90,7 @@ def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> 
 
 
 def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
-    """Record who filed the new issue, and its links, since texts by ecos state none."""
+    """Record the links of the new issue, since texts by ecos state none."""
     action, filed = pending.action, done.details.get(IssueFiled)
     if not isinstance(action, FileIssue) or filed is None:
         return
@@ -98,7 +98,6 @@ def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instan
     new = IssueId(placement.repo if placement else action.item.repo, filed.number)
     if new.repo not in branch.repositories:
         return
-    FILERS.put(branch, new, action.by, index)
     if placement is not None:
         links = _links(new, action.item, placement)
         UNPLACED.put(branch, new, Unplaced(links, placement.provenance), index)

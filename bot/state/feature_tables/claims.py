@@ -142,8 +142,6 @@ UNMARKED = Marked()
 CLAIMS = FeatureTable("claims", IssueId, Claim, carried=unless_newer)
 MARKS = FeatureTable("marks", IssueId, Marked, carried=_carried)
 LAPSES = FeatureTable("lapses", IssueId, int, carried=unless_newer)
-FILERS = FeatureTable("filers", IssueId, Holder, carried=unless_newer)
-"""Who filed an issue with `discovered`."""
 HOLDING: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, LAPSES)
 
 

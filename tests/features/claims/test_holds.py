@@ -20,7 +20,6 @@ from bot.features.claims.tools.arguments import (
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent, AgentRules
-from bot.state.feature_tables.claims import FILERS
 from tests.features.claims.harness import AGENTS, OPEN, AgentHarness
 from tests.features.polling.test_own_writes import WithAgents
 from tests.replica.harness import place, policy
@@ -133,7 +132,6 @@ def test_an_issue_is_split_into_another_repository_and_joins_the_plan() -> None:
         (CHORE, "depends-on", blocker),
         (blocker, "part-of", "WAZAA#29"),
     }
-    assert FILERS.of(harness.state)[harness.id(part)].agent == "ada"
     assert harness.ready(plan="WAZAA#29") == [blocker]
 
 
