@@ -12,6 +12,7 @@ from bot.state.feature_tables.repairs import MOST_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
+from tests.features.claims.test_holds import brief
 from tests.replica.harness import policy
 
 FAILED, CHANGES, ASKED = ["checks-failed"], ["changes-requested"], ["repair-requested"]
@@ -64,6 +65,7 @@ def test_done_answers_a_failure_but_not_one_that_came_later(shift: Shift) -> Non
     shift.finish()
     shift.fail()
     assert not shift.repairs()
+    assert "still needs work after 2 repairs" in brief(shift)[0]
 
 
 def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
@@ -73,6 +75,10 @@ def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
         given.append(shift.repairs())
         shift.push()
     assert given == [*[FAILED] * MOST_REPAIRS, []]
+    assert not brief(shift)
+    shift.fail()
+    assert "still needs work after 3 repairs" in brief(shift)[0]
+    shift.push()
     shift.says("tom", PULL, "/ecos repair")
     shift.push()
     assert shift.repairs() == ASKED
