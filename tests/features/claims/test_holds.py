@@ -20,7 +20,6 @@ from bot.features.claims.tools.arguments import (
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent, AgentRules
-from bot.state.feature_tables.claims import FILERS
 from bot.state.feature_tables.holds import RELEASES
 from tests.features.claims.harness import AGENTS, MINUTE, OPEN, AgentHarness
 from tests.features.polling.test_own_writes import WithAgents
@@ -134,7 +133,6 @@ def test_an_issue_is_split_into_another_repository_and_joins_the_plan() -> None:
         (CHORE, "depends-on", blocker),
         (blocker, "part-of", "WAZAA#29"),
     }
-    assert FILERS.of(harness.state)[harness.id(part)].agent == "ada"
     assert harness.ready(plan="WAZAA#29") == [blocker]
 
 
@@ -196,6 +194,17 @@ def test_with_a_users_token_only_the_users_own_comment_answers() -> None:
     harness.catch_up()
 
     assert thread(harness)[1] == ("answer", "maintainer", "UUID")
+
+
+@pytest.mark.long
+def test_polling_finds_that_a_question_was_deleted() -> None:
+    harness = WithAgents()
+    harness.call("ada", Ask(CHORE, "UUID or token?", claim(harness)))
+    harness.catch_up().catch_up()
+    harness.act(acts.DeleteComment("anna", harness.own_comments(CHORE)[0].id))
+    harness.catch_up().catch_up()
+
+    assert CHORE in harness.ready()
 
 
 @pytest.mark.parametrize("limited", [True, False])

@@ -12,13 +12,6 @@ from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.repairs.offering import (
-    is_callers,
-    repairable,
-    with_repair,
-    without_repairs,
-)
-from bot.features.claims.repairs.report import RecentFeedback
 from bot.features.claims.rules import act, forbidden, hindrances, lapsed
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
@@ -32,6 +25,13 @@ from bot.features.claims.tools.holds import HoldTools
 from bot.features.claims.tools.inbox import inbox
 from bot.features.claims.tools.next_issue import NextIssue
 from bot.features.claims.tools.overlaps import claim_with_paths
+from bot.features.claims.tools.pull_report import RecentFeedback
+from bot.features.claims.tools.repairs import (
+    is_callers,
+    repairable,
+    with_repair,
+    without_repairs,
+)
 from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
@@ -245,7 +245,13 @@ def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkC
 
 def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
     """The pull request that ``words`` name. One that is hidden from the readers of ``item`` cannot hold it."""
-    state, named = caller.state, caller.workable(words) if words else None
+    try:
+        state, named = caller.state, caller.item(words) if words else None
+    except UserMistake as mistake:
+        raise UserMistake(
+            f"{mistake}. If you have just opened it, ecos may not know it yet: call again in a minute"
+        ) from None
+    named = named and caller.may_work_on(named)
     if named is not None and not state.items[named].is_open_pull:
         raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
     if named is not None and state.policy.agent_rules.check_pull_request:
