@@ -214,6 +214,14 @@ def is_promised(link: Link, state: State) -> bool:
     )
 
 
+def closed_instead(pull: IssueId, item: IssueId, state: State) -> list[IssueId]:
+    """The issues that ``pull`` closes, unless it also closes ``item`` by more than a call of ``done``."""
+    link, closed = Link(pull, Relation.CLOSES, item), closed_by(pull, state)
+    if item in closed and (state.links[link].live or not is_promised(link, state)):
+        return []
+    return [issue for issue in closed if issue != item]
+
+
 def closed_by(pull: IssueId, state: State) -> list[IssueId]:
     links = state.links_of.get(pull, ())
     return [one.target for one in links if one.relation is Relation.CLOSES and one.source == pull]

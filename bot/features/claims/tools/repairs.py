@@ -1,9 +1,9 @@
 """Which repairs a caller can take, and which pull requests count as its work."""
 
 from bot.api.arguments import Outcome
-from bot.api.caller import Caller
+from bot.api.caller import Caller, claims_of
 from bot.features.claims.repairs.rules import is_first, may_take
-from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.claims import CLAIMS, closed_by, closed_instead, marked
 from bot.state.feature_tables.repairs import (
     REPAIRS,
     causes,
@@ -74,11 +74,27 @@ def without_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
 async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     """Whether the holder of ``item`` may have opened ``pull``.
 
-    An agent without an account pushes as some person with rights, so only the time can tell its work from theirs.
+    An agent without an account pushes as some person with rights, so only the time and the issues tell its work from theirs.
     """
     snapshot, claim = caller.state.items[pull], CLAIMS.of(caller.state).get(item)
     if caller.holder.login:
         return caller.holder.has_account(snapshot.author.login)
-    if claim is None or not claim.precedes(snapshot.created_at):
+    if (
+        claim is None
+        or not claim.precedes(snapshot.created_at)
+        or _is_other_work(caller, item, pull)
+    ):
         return False
     return (await caller.passage(None, snapshot.author, pull.repo)).origin == "maintainer"
+
+
+def _is_other_work(caller: Caller, item: IssueId, pull: IssueId) -> bool:
+    """Whether ``pull`` closes only issues that the agent does not hold, or one that its author has."""
+    state, claims = caller.state, CLAIMS.of(caller.state)
+    author = state.items[pull].author.login
+    for issue in closed_by(pull, state):
+        claimed = issue in claims and claims[issue].holder.has_account(author)
+        if issue.repo in caller.sees and (claimed or author in marked(issue, state).theirs):
+            return True
+    others = {issue for issue in closed_instead(pull, item, state) if issue.repo in caller.sees}
+    return bool(others) and others.isdisjoint(claims_of(caller.holder.agent, state))

@@ -36,7 +36,7 @@ from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
 from bot.messaging.tokens import Grants
-from bot.state.feature_tables.claims import TERMINAL, Claim, closed_by, deciding_pull
+from bot.state.feature_tables.claims import TERMINAL, Claim, closed_instead, deciding_pull
 from bot.state.feature_tables.repairs import causes, flaws
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
@@ -255,8 +255,10 @@ def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None
     if named is not None and not state.items[named].is_open_pull:
         raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
     if named is not None and state.policy.agent_rules.check_pull_request:
-        closed = [issue for issue in closed_by(named, state) if issue.repo in caller.sees]
-        if closed and item not in closed:
+        closed = [
+            other for other in closed_instead(named, item, state) if other.repo in caller.sees
+        ]
+        if closed:
             raise UserMistake(
                 f"{caller.name(named)} closes {caller.name(closed[0])}, not {caller.name(item)}: "
                 f"check the number, or add `Closes {caller.name(item)}` to its description"

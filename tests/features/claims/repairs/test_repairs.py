@@ -187,6 +187,18 @@ def test_nor_does_naming_one_that_is_older_than_the_claim() -> None:
     assert (shift.status(ISSUE), shift.repairs()) == ("in-review ada", [])
 
 
+@pytest.mark.parametrize("closes", ["", "closes #31, "])
+def test_nor_does_naming_a_colleagues_work_on_another_issue(closes: str) -> None:
+    shift = Shift()
+    other = shift.open("anna", "WAZAA", "Another")
+    if closes:
+        shift.does(acts.Assign, "tom", other, "tom")
+    token = shift.deliver(by="tom", body=f"It {closes}closes {other}")
+    assert "no repairs" in shift.call("ada", Done(ISSUE, token, pull_request=PULL))["message"]
+    shift.fail()
+    assert not shift.repairs()
+
+
 @pytest.mark.parametrize(("agent", "account"), [("toms", "tom"), ("reno", "renobot")])
 def test_what_an_agents_account_opened_needs_no_done(agent: str, account: str) -> None:
     shift = Shift()
