@@ -110,6 +110,20 @@ def test_a_thousand_notes_and_long_texts() -> None:
         assert (told["notes"][0]["text"], "cut" in told) == ("note 199", size < 1_000_000)
 
 
+@pytest.mark.parametrize("size", [2_000, 4_000])
+def test_the_size_counts_the_comments_under_both_names(size: int) -> None:
+    harness = AgentHarness()
+    for nth in range(6):
+        harness.says("anna", CHORE, f"{nth} " * 300)
+    told = harness.call("ada", Context(CHORE, size))
+
+    assert len(json.dumps(told, ensure_ascii=False)) <= size
+    assert told["comments"] == told["decisions"] != []
+    assert (
+        told["left_out"]["comments"] == told["left_out"]["decisions"] == 6 - len(told["comments"])
+    )
+
+
 def test_notes_are_erased_with_their_issue() -> None:
     harness = AgentHarness()
     harness.call("ada", Note(CHORE, "a secret"))

@@ -30,6 +30,7 @@ MOST = 20
 PLANS = 3
 PAGES = 5
 """Of 100 comments each."""
+COUNT_SIZE = len('"comments": 500, ')
 LISTS = (
     "questions",
     "plan",
@@ -187,6 +188,8 @@ async def context(
     collect.left_out |= await add_to_context(result, caller, item, asked.size)
     collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
-    result = fitted(result, asked.size, LISTS, ("text", "title"))
-    # One list under its new and its old name. The size counts it once.
-    return cast("tools.ContextReport", result | {"comments": result["decisions"]})
+    result["comments"] = result["decisions"]  # one list, so it is shortened under both names
+    result = fitted(result, asked.size - COUNT_SIZE, LISTS, ("text", "title"))
+    if count := result["left_out"].get("decisions"):
+        result["left_out"].setdefault("comments", count)
+    return cast("tools.ContextReport", result)
