@@ -208,7 +208,7 @@ def _entry(one: Result) -> Iterator[str]:
         yield f"{one['session']}  {one.get('kind') or one['item']}  ({about or one['status']})"
     else:
         yield f"{one['item']}  {_title(one)}  ({about})" if "item" in one else about
-    if "pull_request" in one and "ok" not in one:
+    if "pull_request" in one and "item" in one and "ok" not in one:
         yield f"Finished by {one['pull_request']}"
     if "last_note" in one:
         yield from _entry(one["last_note"])

@@ -60,6 +60,7 @@ def test_the_branch_checks_conflicts_and_reviews(shift: Shift, asked: Any) -> No
     printed = "\n".join(LINES[operation_of(asked)](answer))
     for words in ("branch fix-login, has conflicts", "ci/build failed", "README.md:1", "Rename it"):
         assert words in printed
+    assert "Finished by" not in printed
 
 
 def test_a_fork_chooses_no_words() -> None:
