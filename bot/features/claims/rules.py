@@ -69,6 +69,8 @@ def act(
     done = _facts(call, state, now, maintainer) if call.item in state.items else Reason.NO_WORK
     if not isinstance(done, Reason) and call.verb is Verb.DONE:
         done += repairs.finished(call, state)
+    if not isinstance(done, Reason) and call.waits:
+        done += repairs.postponed(call.item, state)
     if not isinstance(done, Reason) and call.text and call.verb is not Verb.FILE:
         full = len(NOTES.of(state).get(call.item, ())) >= MOST_NOTES
         done = Reason.NOTES_FULL if full else (NoteAdded(call.item, call.by, call.text), *done)

@@ -75,6 +75,16 @@ def begun(
     return *ended, claimed, RepairBegun(item, pull), RepairNoted(pull, repair)
 
 
+def postponed(item: IssueId, state: State) -> tuple[Fact, ...]:
+    """A repair that ends with a question or a blocker does not count as an attempt."""
+    claim = CLAIMS.of(state).get(item)
+    if not (claim and claim.repairs and claim.pull):
+        return ()
+    repair = repair_of(claim.pull, state)
+    fewer = replace(repair, attempts=repair.attempts - 1)
+    return (RepairNoted(claim.pull, fewer),) if repair.attempts else ()
+
+
 def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:
     """What the holder's ``done`` adds. It answers only the causes that the repair began with."""
     claim, facts = CLAIMS.of(state).get(call.item), list[Fact]()

@@ -97,11 +97,11 @@ class Backlog:
                 continue
             if barrier(one.item):
                 continue
-            if one.item in repairs or one.item in answered:
-                return one
             if one.item in others:
                 best = min(best, (1, one), key=itemgetter(0))
                 continue
+            if one.item in repairs or one.item in answered:
+                return one
             offer = offers.get(one.item)
             if (offer is None and not own) or (offer is not None and offer.worker == name):
                 return one

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from bot.features.claims.teams.model import ProfileChange
-from bot.features.claims.tools.arguments import Claim, Done, Inbox, Next, Release
+from bot.features.claims.tools.arguments import Ask, Claim, Done, Inbox, Next, Release
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import MOST_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
@@ -145,6 +145,17 @@ def test_a_repair_that_is_given_back_or_expires_goes_on(shift: Shift, released: 
     else:
         shift.wait(HOUR + MINUTE)
     assert shift.repairs("bob") == FAILED
+
+
+def test_a_question_uses_up_no_repair_and_its_answer_goes_to_the_asker(shift: Shift) -> None:
+    shift.open("anna", "WAZAA", "New work")
+    shift.fail()
+    for nth in range(MOST_REPAIRS):
+        assert shift.call("ada", Ask(ISSUE, f"Is test {nth} flaky?", shift.next()["token"]))["ok"]
+        shift.settle()
+        shift.says("tom", ISSUE, "No.")
+    assert not shift.repairs("bob")
+    assert shift.repairs() == FAILED
 
 
 def test_two_agents_that_ask_at_once_get_one_claim(shift: Shift) -> None:
