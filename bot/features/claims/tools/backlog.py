@@ -12,6 +12,7 @@ from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.barriers import Barrier, Barriers
 from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
+from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.teams.offers import OFFERS, obstacle
 from bot.features.claims.texts import why
 from bot.features.claims.tools import arguments as tools
@@ -20,8 +21,9 @@ from bot.features.claims.tools.screening import Screening, explained
 from bot.features.claims.tools.waiting import WaitingCalls
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL, closed_by
 from bot.state.feature_tables.holds import answered_for
+from bot.state.feature_tables.repairs import repair_of
 from bot.state.model import State
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
@@ -136,6 +138,9 @@ class Backlog:
                     items.append(fact.item)
             elif isinstance(fact, LapsesCleared):
                 self._forget(fact.item, *self._released)
+            elif isinstance(fact, RepairNoted) and _has_new_request(fact, before):
+                for item in closed_by(fact.item, after):
+                    self._forget(item, *self._released)
             elif isinstance(fact, ItemClaimed):
                 self._forget(fact.item, fact.holder.agent)
 
@@ -155,6 +160,11 @@ class Backlog:
             if not self._asked[item]:
                 del self._asked[item]
                 self.waiting.wake()  # it may still be ready
+
+
+def _has_new_request(noted: RepairNoted, before: State) -> bool:
+    earlier = {request.key for request in repair_of(noted.item, before).requests}
+    return bool(noted.repair and {request.key for request in noted.repair.requests} - earlier)
 
 
 async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.ReadyList:

@@ -158,6 +158,20 @@ def test_a_question_uses_up_no_repair_and_its_answer_goes_to_the_asker(shift: Sh
     assert shift.repairs() == FAILED
 
 
+@pytest.mark.parametrize("review", [True, False])
+def test_a_new_request_brings_back_what_the_agent_released(review: bool) -> None:
+    shift = Shift()
+    shift.call("ada", Release(ISSUE, shift.deliver()))
+    if review:
+        shift.review("tom", "changes_requested", "Rename it")
+    else:
+        shift.says("tom", PULL, "/ecos repair")
+    repair = shift.next()
+    assert repair.get("needs_repair") == (CHANGES if review else ASKED)
+    shift.call("ada", Release(ISSUE, repair["token"]))
+    assert not shift.repairs()
+
+
 def test_two_agents_that_ask_at_once_get_one_claim(shift: Shift) -> None:
     shift.fail()
     shift.wait(2 * HOUR)
