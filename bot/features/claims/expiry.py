@@ -14,7 +14,6 @@ from bot.record.inbound import Inbound
 from bot.record.leaving import ThreadLeft
 from bot.record.message import Message
 from bot.record.payload import Received
-from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import agent_named, user_of
 from bot.state.feature_tables.claims import (
     CLAIMS,
@@ -106,16 +105,9 @@ def _in_time(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fact, ...]:
 def _after_review(item: IssueId, holder: Holder, pull: IssueId, state: State) -> tuple[Fact, ...]:
     """The claim continues if the pull request was somebody else's, or no longer closes ``item``."""
     closed = state.items.get(pull) if pull in closers(item, state) else None
-    if closed is not None and _may_be(holder, closed.author):
+    if closed is not None and holder.may_be(closed.author):
         return (ClaimEnded(item, End.UNMERGED),)
     return ClaimStaged(item, Stage.CLAIMED), ClaimRenewed(item)
-
-
-def _may_be(holder: Holder, author: Actor) -> bool:
-    """Whether ``author`` may be the holder. An agent may push as a bot, or under an unknown account."""
-    return (
-        not holder.login or holder.has_account(author.login) or (author.bot and bool(holder.agent))
-    )
 
 
 def _registered(holder: Holder, state: State) -> bool:

@@ -23,6 +23,7 @@ from bot.features.claims.holds.facts import QuestionAnswered
 from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.repairs import rules as repairs
+from bot.features.claims.repairs.facts import RepairBegun
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
@@ -37,6 +38,7 @@ from bot.state.feature_tables.claims import (
     taken,
 )
 from bot.state.feature_tables.holds import Answer, excess_releases, open_question
+from bot.state.feature_tables.repairs import is_own_branch
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation
@@ -86,7 +88,8 @@ def forbidden(call: WorkCalled, work: Work) -> WorkRefused | None:
         closes = claim is not None and claim.pull is None and call.pull is None
         unfinished = closes and deciding_pull(item, work.state) is None and work.obstacles(item)
         return WorkRefused(item, Reason.UNFINISHED) if unfinished else None
-    wanted = Status.IN_REVIEW if call.pull else Status.READY
+    in_review = call.pull or (call.token and deciding_pull(item, work.state))
+    wanted = Status.IN_REVIEW if in_review else Status.READY
     if call.verb is not Verb.CLAIM or _is_person(call) or work.status(item) is wanted:
         return None
     return WorkRefused(item, Reason.BLOCKED if work.obstacles(item) else Reason.NOT_READY)
@@ -115,12 +118,24 @@ def lapsed(call: WorkCalled, state: State) -> Claim | None:
     return claim if holds(call, claim) else None
 
 
+def resumable(call: WorkCalled, state: State) -> Claim | None:
+    """The :func:`lapsed` claim, if its issue is free, or in review with what may be the holder's own work."""
+    claim = lapsed(call, state)
+    if claim is None or (obstacle := _obstacle(call, state, person=False)) is None:
+        return claim
+    pull = deciding_pull(call.item, state)
+    if obstacle is not Reason.TAKEN or pull is None or not is_own_branch(pull.id, state):
+        return None
+    made = claim.precedes(pull.created_at) and claim.holder.may_be(pull.author)
+    return claim if made or pull.id == claim.pull else None
+
+
 def _resumed(call: WorkCalled, state: State) -> tuple[Fact, ...] | Reason:
     """The token stays valid, since nobody had another in between. The lapse still counts."""
-    claim = lapsed(call, state)
-    if claim is None or _obstacle(call, state, person=False):
+    if (claim := resumable(call, state)) is None:
         return Reason.NOT_HOLDER
-    return (ItemClaimed(call.item, call.by, call.lasting or claim.lasting, claim.token),)
+    claimed = ItemClaimed(call.item, call.by, call.lasting or claim.lasting, claim.token)
+    return (claimed, RepairBegun(call.item, call.pull)) if call.pull else (claimed,)
 
 
 def _facts(

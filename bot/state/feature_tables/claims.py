@@ -6,7 +6,7 @@ from typing import Any
 
 from bot.frozen import dataclass
 from bot.record.link import Link
-from bot.record.snapshots import ItemSnapshot, Marks
+from bot.record.snapshots import Actor, ItemSnapshot, Marks
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
 from bot.state.visibility import may_know
@@ -58,6 +58,10 @@ class Holder:
 
     def has_account(self, login: str) -> bool:
         return bool(login) and self.login.casefold() == login.casefold()
+
+    def may_be(self, author: Actor) -> bool:
+        """An agent may push as a bot, or under an unknown account."""
+        return not self.login or self.has_account(author.login) or (author.bot and bool(self.agent))
 
 
 TERMINAL = Holder("terminal")

@@ -2,6 +2,7 @@
 
 from bot.api.arguments import Outcome
 from bot.api.caller import Caller, claims_of
+from bot.features.claims.facts import LAPSED
 from bot.features.claims.repairs.rules import is_first, may_take
 from bot.state.feature_tables.claims import CLAIMS, closed_by, closed_instead, marked
 from bot.state.feature_tables.repairs import (
@@ -10,6 +11,7 @@ from bot.state.feature_tables.repairs import (
     flaws,
     is_agents,
     is_own_branch,
+    is_unrepaired,
     issue_of,
     pull_to_repair,
 )
@@ -27,6 +29,15 @@ def repairable(caller: Caller, item: IssueId) -> IssueId | None:
     """The pull request of ``item`` that needs repair, if the caller may work on it."""
     pull = pull_to_repair(item, caller.state)
     return pull if pull and pull.repo in caller.works else None
+
+
+def interrupted(caller: Caller, item: IssueId) -> IssueId | None:
+    """The pull request that the expired claim of ``item`` was repairing, if it still needs that."""
+    claim = LAPSED.of(caller.state).get(item)
+    pull = claim.pull if claim else None
+    return (
+        pull if pull and pull.repo in caller.works and is_unrepaired(pull, caller.state) else None
+    )
 
 
 def repairs_for(caller: Caller, work: Work) -> list[IssueId]:

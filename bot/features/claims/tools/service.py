@@ -12,7 +12,7 @@ from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.rules import act, forbidden, hindrances, lapsed
+from bot.features.claims.rules import act, forbidden, hindrances, lapsed, resumable
 from bot.features.claims.texts import refusal
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.backlog import Backlog, described, ready
@@ -27,6 +27,7 @@ from bot.features.claims.tools.next_issue import NextIssue
 from bot.features.claims.tools.overlaps import claim_with_paths
 from bot.features.claims.tools.pull_report import RecentFeedback
 from bot.features.claims.tools.repairs import (
+    interrupted,
     is_callers,
     repairable,
     with_repair,
@@ -105,7 +106,7 @@ class ClaimTools:
         async with self._backlog.screening.turn(caller):
             if barred := await self._backlog.screening.refusal(caller, item):
                 return barred
-            pull = repairable(caller, item)
+            pull = interrupted(caller, item) if token else repairable(caller, item)
             reasons_to_repair = flaws(pull, caller.state) if pull else []
             call = WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
             cause = await self._decide(caller, call)
@@ -201,7 +202,8 @@ class ClaimTools:
     ) -> Outcome:
         """The refusal of a call that needs the claim, with what is left to do."""
         result = await self._refused(caller, refused)
-        if lapsed(call, caller.state) and result["work_status"] == Status.READY:
+        takeable = result["work_status"] in (Status.READY, Status.IN_REVIEW)
+        if takeable and resumable(call, caller.state):
             result["message"] += (
                 " It expired: `claim` with your token takes it back. Then call again."
             )

@@ -172,6 +172,39 @@ def test_a_new_request_brings_back_what_the_agent_released(review: bool) -> None
     assert not shift.repairs()
 
 
+def test_a_repair_that_expired_goes_on_with_its_token(shift: Shift) -> None:
+    shift.fail()
+    token = shift.next()["token"]
+    shift.wait(HOUR + MINUTE)
+    assert "takes it back" in shift.call("ada", Done(ISSUE, token))["message"]
+    resumed = shift.call("ada", Claim(ISSUE, token=token))
+    assert (resumed["token"], resumed["needs_repair"]) == (token, FAILED)
+    shift.settle()
+    assert not shift.repairs("bob")
+    shift.finish()
+    assert not shift.repairs()
+
+
+@pytest.mark.parametrize(
+    ("agent", "account", "own"),
+    [("ada", "anna", True), ("toms", "tom", True), ("toms", "anna", False), ("ada", "fork", False)],
+)
+def test_its_own_pull_request_keeps_no_agent_from_an_expired_claim(
+    agent: str, account: str, own: bool
+) -> None:
+    shift = Shift()
+    token = shift.call(agent, Claim(ISSUE))["token"]
+    shift.wait(HOUR + MINUTE)
+    by = "anna" if account == "fork" else account
+    shift.do(replace(OPENING, by=by, body="Closes #31", fork=account == "fork"))
+    done = Done(ISSUE, token, pull_request=PULL)
+    assert ("takes it back" in shift.call(agent, done)["message"]) is own
+    assert shift.call(agent, Claim(ISSUE, token=token))["ok"] is own
+    assert shift.call(agent, done)["ok"] is own
+    shift.fail()
+    assert shift.repairs(agent) == (FAILED if own else [])
+
+
 def test_two_agents_that_ask_at_once_get_one_claim(shift: Shift) -> None:
     shift.fail()
     shift.wait(2 * HOUR)
