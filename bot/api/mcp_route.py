@@ -13,7 +13,7 @@ from starlette.types import Receive, Scope, Send
 
 from bot.api.http import ADVICE, Upload, catch_up, may_wait, sender, while_connected
 from bot.api.mcp_request import McpRequest, ProtocolError, read_request
-from bot.api.mcp_server import McpServer, Peer, Reply, error_reply
+from bot.api.mcp_server import SESSION, McpServer, Peer, Reply, error_reply
 from bot.api.operation import Right, Tool
 from bot.api.operator import Operator
 from bot.api.rpc.server import SMALL, Run, has_right
@@ -26,8 +26,6 @@ from bot.record.clients import Grant
 from bot.webhooks.request_body import Disconnected, Refused, read_body
 
 TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
-SESSION = "mcp-session-id"
-"""Older clients repeat it. Nothing is stored under it: it only says whose call a cancellation means."""
 _HEADERS = ADVICE | {405: {"allow": "POST"}}
 
 

@@ -4,12 +4,13 @@ import asyncio
 from collections.abc import Awaitable, Callable, Hashable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from time import monotonic
 from typing import Any, NamedTuple
 
 import structlog
 
 from bot import __version__
-from bot.api.arguments import JsonObject, failure
+from bot.api.arguments import JsonObject, failure, wait_of
 from bot.api.mcp_request import (
     REVISIONS,
     WITH_HANDSHAKE,
@@ -44,6 +45,16 @@ ABOUT = {"capabilities": {"tools": {}}, "instructions": INSTRUCTIONS}
 CACHING = {"ttlMs": 300_000, "cacheScope": "private"}
 """The list of tools changes only with an upgrade. It needs a token, so no shared cache may keep it."""
 
+SESSION = "mcp-session-id"
+"""Older clients repeat it. Nothing is stored under it: it only says whose call a cancellation means."""
+SHORTEST_TIMEOUT = 10.0
+"""Seconds. Two calls of a client that begin closer together are meant to run side by side."""
+SUPERSEDED = {
+    "ok": False,
+    "reason": "superseded",
+    "message": "A later call of this client took its place. Workers that wait side by side need a connection each.",
+}
+
 log = structlog.get_logger()
 
 
@@ -54,6 +65,21 @@ class Peer:
     call: Call
     key: Hashable = None
     headers: Mapping[str, str] | None = None
+
+    @property
+    def is_one_client(self) -> bool:
+        """Without a session, several clients that have one token have one key."""
+        return self.headers is None or SESSION in self.headers
+
+
+@dataclass(slots=True)
+class _Running:
+    key: Hashable
+    number: object
+    tool: object
+    began: float
+    waits: bool = False
+    superseded: bool = False
 
 
 class Reply(NamedTuple):
@@ -71,7 +97,7 @@ def error_reply(error: ProtocolError, number: str | int | None = None) -> Reply:
 class McpServer:
     def __init__(self, tools: Mapping[str, Tool[Any, Any]]) -> None:
         self._tools = tools
-        self._running: dict[asyncio.Task[JsonObject], tuple[Hashable, object]] = {}
+        self._running: dict[asyncio.Task[JsonObject], _Running] = {}
 
     @cached_property
     def _listed(self) -> JsonObject:
@@ -116,21 +142,33 @@ class McpServer:
         raise ProtocolError(NO_METHOD, f"ecos has no method {quoted(request.method)}", 404)
 
     def _cancel(self, peer: Peer, number: object) -> None:
-        for task, made_by in self._running.items():
-            if made_by == (peer.key, number):
+        for task, running in self._running.items():
+            if (running.key, running.number) == (peer.key, number):
                 task.cancel()
 
+    def _supersede(self, later: _Running) -> None:
+        """Some clients time out without cancelling, and call again. The first call would get the issue, unheard."""
+        for task, running in self._running.items():
+            repeated = running.waits and (running.key, running.tool) == (later.key, later.tool)
+            if repeated and later.began - running.began >= SHORTEST_TIMEOUT:
+                running.superseded |= task.cancel()
+
     async def _unless_cancelled(self, request: McpRequest, peer: Peer) -> JsonObject | None:
-        task = asyncio.create_task(self._called(request.params, peer.call))
-        self._running[task] = (peer.key, request.id)
+        running = _Running(peer.key, request.id, request.params.get("name"), monotonic())
+        if peer.is_one_client:
+            self._supersede(running)
+        task = asyncio.create_task(self._called(request.params, peer.call, running))
+        self._running[task] = running
         try:
             await asyncio.wait({task})
-            return None if task.cancelled() else task.result()
+            if task.cancelled():
+                return _tool_result(SUPERSEDED) if running.superseded else None
+            return task.result()
         finally:
             del self._running[task]
             task.cancel()
 
-    async def _called(self, params: JsonObject, call: Call) -> JsonObject:
+    async def _called(self, params: JsonObject, call: Call, running: _Running) -> JsonObject:
         name, arguments = str(params.get("name")), params.get("arguments")
         if (tool := self._tools.get(name)) is None:
             message = f"there is no tool {quoted(name)}: use {', '.join(self._tools)}"
@@ -138,15 +176,21 @@ class McpServer:
         if not isinstance(arguments, dict | None):
             raise ProtocolError(WRONG_PARAMS, "params.arguments must be an object")
         try:
-            result = to_plain(await call(tool, typed_arguments(tool, arguments or {})))
+            typed = typed_arguments(tool, arguments or {})
+            running.waits = wait_of(typed) > 0
+            result = to_plain(await call(tool, typed))
         except (UserMistake, Misconfigured, Outage) as error:
             result = failure(error)
         except Exception:
             log.exception("a tool failed", tool=name)
             message = "this is a bug in ecos: its log has the details"
             raise ProtocolError(INTERNAL, message, 200) from None
-        return {
-            "content": [{"type": "text", "text": compact(result)}],
-            "structuredContent": result,
-            "isError": result.get("ok") is False,
-        }
+        return _tool_result(result)
+
+
+def _tool_result(result: Mapping[str, Any]) -> JsonObject:
+    return {
+        "content": [{"type": "text", "text": compact(result)}],
+        "structuredContent": result,
+        "isError": result.get("ok") is False,
+    }

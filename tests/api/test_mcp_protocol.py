@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from bot.api.mcp_request import CAPABILITIES, REVISION, ProtocolError, read_request
-from bot.api.mcp_server import McpServer, Peer
+from bot.api.mcp_server import McpServer, Peer, Reply
 from bot.features.claims.operations import NEXT
 from bot.operations import TOOLS
 from tests.api.mcp_stage import serving
@@ -137,6 +137,29 @@ async def test_over_http_a_call_ends_with_its_connection_or_its_own_clients_canc
         assert await bot.events.get() == "begun"
         waiting.cancel()
         assert await bot.events.get() == "cancelled"
+
+
+async def test_a_client_that_calls_again_has_given_up_the_call_that_waits(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    bot, server = Waiting(), McpServer(TOOLS)
+
+    async def begun(session: str) -> asyncio.Task[Reply]:
+        request = read_request(json.dumps(call("next", arguments={"wait": 300})).encode())
+        headers = {"mcp-session-id": session} if session else {}
+        task = asyncio.create_task(server.answer(request, Peer(bot.run, session, headers)))
+        while await bot.events.get() != "begun":
+            pass
+        return task
+
+    side_by_side = [await begun("a"), await begun("a")]
+    first = await begun("b")
+    monkeypatch.setattr("bot.api.mcp_server.SHORTEST_TIMEOUT", 0)
+    others = [*side_by_side, await begun(""), await begun(""), await begun("b")]
+
+    result = json.loads((await asyncio.wait_for(first, 10)).body)["result"]["structuredContent"]
+    assert (result["ok"], result["reason"]) == (False, "superseded")
+    assert [task.cancel() for task in others] == [True] * 5
 
 
 @pytest.mark.long
