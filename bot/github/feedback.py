@@ -1,20 +1,23 @@
 """What GitHub shows of an open pull request now: its branch, conflicts, checks, reviews and comments."""
 
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TypeVar
 
 from bot.errors import Outage
 from bot.github import ci, reader
 from bot.github.changes import ChangeList, Review, pull_call
-from bot.github.objects import Comment, Pull
-from bot.github.port import Call, Outcome
+from bot.github.objects import Comment, Pull, Shape, parse
+from bot.github.port import GRAPHQL, Answer, Call, Outcome
 from bot.vocabulary import InstallationId, IssueRef
 
 T = TypeVar("T")
 Send = Callable[[Call], Awaitable[Outcome]]
 PAGES = 5
 """Of 100 entries each."""
+THREADS = """query($id: ID!) { node(id: $id) { ... on PullRequestReviewComment { pullRequest {
+  reviewThreads(last: 100) { nodes { isResolved comments(first: 100) { nodes { id } } } } } } } }"""
 
 
 class MergeablePull(Pull):
@@ -28,16 +31,30 @@ class LineComment(Comment):
 
     path: str = ""
     line: int | None = None
+    node_id: str = ""
+
+
+class _Node(Shape):
+    id: str
+
+
+class _Comments(Shape):
+    nodes: list[_Node | None]
+
+
+class _Thread(Shape, rename="camel"):
+    is_resolved: bool
+    comments: _Comments
 
 
 @dataclass(frozen=True, slots=True)
 class FeedbackReader:
-    """``missing``: what was not read, and why. Nothing here raises Outage."""
+    """``missing``: how many entries are left out, or why. Nothing here raises Outage."""
 
     send: Send
     installation: InstallationId
     ref: IssueRef
-    missing: dict[str, str]
+    missing: dict[str, int | str]
 
     async def pull(self) -> MergeablePull | None:
         try:
@@ -57,12 +74,36 @@ class FeedbackReader:
         path = f"pulls/{self.ref.number}/reviews"
         return await self._list(ChangeList("reviews", path, Review, size=100))
 
-    async def line_comments(self) -> list[LineComment]:
+    async def _line_comments(self) -> list[LineComment]:
         path, order = (
             f"pulls/{self.ref.number}/comments",
             (("sort", "created"), ("direction", "desc")),
         )
         return await self._list(ChangeList("line comments", path, LineComment, order, size=100))
+
+    async def unresolved(self) -> list[LineComment]:
+        """The comments on lines. Only GraphQL says which are resolved; if it does not answer, none is."""
+        comments, resolved = await self._line_comments(), set[str]()
+        if comments:
+            with suppress(Outage):
+                resolved = await self._resolved(comments[0].node_id)
+        left = [comment for comment in comments if comment.node_id not in resolved]
+        if len(left) < len(comments):
+            self.missing["resolved_comments"] = len(comments) - len(left)
+        return left
+
+    async def _resolved(self, comment: str) -> set[str]:
+        """The node ids of the resolved comments in the pull request that has ``comment``. Raises Outage."""
+        body = {"query": THREADS, "variables": {"id": comment}}
+        match await self.send(Call(self.installation, "POST", GRAPHQL, body=body)):
+            case Answer(
+                body={"data": {"node": {"pullRequest": {"reviewThreads": {"nodes": nodes}}}}}
+            ):
+                threads = filter(None, parse(nodes, list[_Thread | None], "review threads"))
+                resolved = (thread.comments.nodes for thread in threads if thread.is_resolved)
+                return {node.id for comments in resolved for node in comments if node}
+            case _:
+                return set()
 
     async def comments(self) -> list[Comment]:
         path = f"issues/{self.ref.number}/comments"

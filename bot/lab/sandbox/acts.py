@@ -173,6 +173,14 @@ class DismissReview:
 
 
 @dataclass(frozen=True, slots=True)
+class ResolveThread:
+    """``comment`` is on a line. Each has a thread of its own here."""
+
+    by: str
+    comment: CommentId
+
+
+@dataclass(frozen=True, slots=True)
 class EditComment:
     by: str
     comment: CommentId
@@ -451,7 +459,7 @@ RepositoryAct = (
     | UnarchiveRepository | TransferRepository | DeleteRepository | SetRole | SetTopics
 )  # fmt: skip
 RelationAct = AddSubIssue | RemoveSubIssue | Block | Unblock
-CommentAct = EditComment | DeleteComment | PinComment | UnpinComment | DismissReview
+CommentAct = EditComment | DeleteComment | PinComment | UnpinComment | DismissReview | ResolveThread
 ReactionAct = React | Unreact
 InstallationAct = (
     Install | ChooseRepositories | Suspend | Unsuspend | Uninstall | RenameAccount

@@ -159,6 +159,8 @@ def _on_comment(store: Store, user: User, act: acts.CommentAct, now: Instant) ->
             return comments.unpin_comment(store, By(user.id), one)
         case acts.DismissReview():
             return comments.dismiss_review(store, By(user.id), one, now)
+        case acts.ResolveThread():
+            return comments.resolve_thread(store, By(user.id), one)
 
 
 def _on_reaction(store: Store, user: User, act: acts.ReactionAct, now: Instant) -> Change:

@@ -33,6 +33,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.EndCheck: Permission.WRITE,
     acts.SetStatus: Permission.WRITE,
     acts.DismissReview: Permission.WRITE,
+    acts.ResolveThread: Permission.WRITE,
     acts.RequireCheck: Permission.ADMIN,
     acts.PressButton: Permission.WRITE,
     acts.EditComment: Permission.WRITE,

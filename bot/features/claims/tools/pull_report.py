@@ -21,7 +21,7 @@ from bot.text.hidden import without_invisible
 from bot.vocabulary import Instant, IssueId, IssueRef
 
 MOST_PULLS = 5
-"""That one answer tells of. Each costs six requests."""
+"""That one answer tells of. Each costs up to seven requests."""
 FRESH = 60_000
 """For so long, ``inbox`` does not ask GitHub again about a pull request of which the log has no news."""
 INBOX_SIZE = 6_000
@@ -38,6 +38,14 @@ class Report:
     reviews: list[ReviewRow] = field(default_factory=list)
     left_out: dict[str, int | str] = field(default_factory=dict)
 
+    def leave_out(self, missing: dict[str, int | str]) -> None:
+        """The counts of several pull requests add up."""
+        for name, what in missing.items():
+            if isinstance(what, int) and isinstance(before := self.left_out.get(name), int):
+                self.left_out[name] = before + what
+            elif what:
+                self.left_out[name] = what
+
     def lists(self, size: int) -> JsonObject:
         """One long summary must not push the other checks out of an answer of ``size`` characters."""
         for check in self.failed_checks:
@@ -52,7 +60,7 @@ class _Feedback:
     checks: Sequence[ci.Check] = ()
     statuses: Sequence[ci.Status] = ()
     texts: Sequence[Review | Comment] = ()
-    missing: dict[str, str] = field(default_factory=dict)
+    missing: dict[str, int | str] = field(default_factory=dict)
 
 
 class RecentFeedback:
@@ -104,7 +112,7 @@ async def _read(caller: Caller, pull: IssueId) -> _Feedback:
     ref = IssueRef(home.snapshot.name, pull.number)
     github = FeedbackReader(caller.access.github.send, home.installation, ref, {})
     shown, reviews, lines, comments = await asyncio.gather(
-        github.pull(), github.reviews(), github.line_comments(), github.comments()
+        github.pull(), github.reviews(), github.unresolved(), github.comments()
     )
     feedback = _Feedback(shown, texts=(*reviews, *lines, *comments), missing=github.missing)
     if not (head := shown.head.sha if shown and shown.head else state.heads.get(pull)):
@@ -123,10 +131,7 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
     written = sorted(said, key=lambda text: (_time(text), text.id))
     rows = await asyncio.gather(*(_row(caller, pull, text, bool(branch)) for text in written))
     reviews = [row for row in rows if row]
-    if withheld := len(rows) - len(reviews):
-        result.left_out["untrusted_reviews"] = (
-            int(result.left_out.get("untrusted_reviews", 0)) + withheld
-        )
+    result.leave_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
     author = caller.state.items[pull].author if pull in caller.state.items else None
     origin = (await caller.passage(None, author, pull.repo)).origin
     for row in reviews:
@@ -144,7 +149,6 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
         }
     )
     result.reviews += reversed(reviews)
-    result.left_out |= feedback.missing
     for title, summary, url in _failures(caller, pull, commit, feedback):
         passage = await caller.passage(summary, None, pull.repo)
         result.failed_checks.append(

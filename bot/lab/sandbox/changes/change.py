@@ -10,7 +10,7 @@ from bot.vocabulary import CommentId, InstallationId, IssueId, RepoId, UserId
 
 EffectKind = Literal[
     "comment-created", "comment-edited", "comment-deleted",
-    "comment-pinned", "comment-unpinned", "comment-minimized", "review-dismissed",
+    "comment-pinned", "comment-unpinned", "comment-minimized", "review-dismissed", "thread-resolved",
     "issue-opened", "issue-edited", "issue-closed", "issue-reopened", "issue-merged",
     "issue-deleted", "issue-transferred",
     "sub-issue-added", "sub-issue-removed", "blocker-added", "blocker-removed",

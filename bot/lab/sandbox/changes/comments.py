@@ -110,6 +110,14 @@ def dismiss_review(store: Store, by: By, one: Comment, now: Instant) -> Change:
     return Change(store, effect, _happenings(store, by, after, "dismissed"))
 
 
+def resolve_thread(store: Store, by: By, one: Comment) -> Change:
+    """No webhook is sent, since ecos does not subscribe to this one."""
+    if comment_of(one.id)[0] is not CommentKind.REVIEW_COMMENT:
+        raise Refusal(422, "Only a comment on a line has a thread")
+    after = replace(one, resolved=True)
+    return Change(store.with_comment(after), _effect(store, "thread-resolved", after, by))
+
+
 def edit_comment(store: Store, by: By, one: Comment, now: Instant, body: str) -> Change:
     _check(body)
     after = replace(one, body=body, updated_at=now)

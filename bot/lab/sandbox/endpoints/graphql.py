@@ -1,4 +1,4 @@
-"""Of GitHub's GraphQL API, only ``minimizeComment`` and a query for editors. Its errors have the status 200."""
+"""Of GitHub's GraphQL API, only ``minimizeComment`` and queries for editors and review threads. Its errors have the status 200."""
 
 import re
 from base64 import urlsafe_b64decode
@@ -12,7 +12,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id
-from bot.record.comment import CommentKind, comment_id
+from bot.record.comment import CommentKind, comment_id, comment_of
 from bot.vocabulary import ItemKind, Permission
 
 _MINIMIZE = re.compile(
@@ -22,6 +22,10 @@ _MINIMIZE = re.compile(
 _EDITORS = (
     "query($ids:[ID!]!){nodes(ids:$ids){id...onComment{bodylastEditedAteditor{"
     "__typenamelogin...onUser{databaseId}...onBot{databaseId}}}}}"
+)
+_THREADS = (
+    "query($id:ID!){node(id:$id){...onPullRequestReviewComment{pullRequest{"
+    "reviewThreads(last:100){nodes{isResolvedcomments(first:100){nodes{id}}}}}}}}"
 )
 _COMMENTS = {
     "IC": CommentKind.COMMENT,
@@ -34,9 +38,11 @@ def answer(call: Call) -> Outcome:
     query, variables = "".join(call.text("query", "Query").split()), call.body.get("variables")
     if query == _EDITORS and isinstance(variables, dict):
         return Outcome(200, {"data": {"nodes": [_text(call, node) for node in variables["ids"]]}})
+    if query == _THREADS and isinstance(variables, dict):
+        return Outcome(200, {"data": {"node": _threads(call, variables["id"])}})
     if not _MINIMIZE.fullmatch(query) or not isinstance(variables, dict):
         raise Refusal(
-            422, "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, and editors"
+            422, "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, editors and threads"
         )
     store, node = call.store, variables.get("id")
     one = next((one for one in store.comments.values() if node_id("IC", one.id) == node), None)
@@ -48,8 +54,8 @@ def answer(call: Call) -> Outcome:
     return changed(minimize_comment(store, call.by, one), 200, done)
 
 
-def _text(call: Call, node: str) -> Json | None:
-    """An item or comment with its last edit; ``None`` if the caller cannot see it."""
+def _node(call: Call, node: str) -> Comment | Issue | None:
+    """``None`` if the caller cannot see it."""
     store, (kind, _, coded) = call.store, node.partition("_")
     number = int(urlsafe_b64decode(f"{coded}=="))
     text: Comment | Issue | None = store.issue_with_id(number)
@@ -58,7 +64,26 @@ def _text(call: Call, node: str) -> Json | None:
     if text is None:
         return None
     place = text.on if isinstance(text, Comment) else text.at
-    if not can_see(store, call.caller, store.repositories[place.repo]):
+    return text if can_see(store, call.caller, store.repositories[place.repo]) else None
+
+
+def _threads(call: Call, node: str) -> Json | None:
+    """Those of the pull request that has this comment."""
+    if not isinstance(named := _node(call, node), Comment):
+        return None
+    threads = [
+        {"isResolved": comment.resolved, "comments": {"nodes": [{"id": node_id("PRRC", number)}]}}
+        for comment in call.store.comments_on(named.on)
+        for kind, number in (comment_of(comment.id),)
+        if kind is CommentKind.REVIEW_COMMENT
+    ]
+    return {"pullRequest": {"reviewThreads": {"nodes": threads[-100:]}}}
+
+
+def _text(call: Call, node: str) -> Json | None:
+    """An item or comment with its last edit."""
+    store = call.store
+    if (text := _node(call, node)) is None:
         return None
     shown: Json = {"id": node, "body": text.body or "", "lastEditedAt": None, "editor": None}
     if (edit := store.history.edits.get(node)) is not None:

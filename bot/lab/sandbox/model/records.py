@@ -139,6 +139,7 @@ class Comment:
     via_app: bool = False
     pin: Stamp | None = None
     minimized: bool = False
+    resolved: bool = False
     verdict: str = "commented"
     commit: str | None = None
 

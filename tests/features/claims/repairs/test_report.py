@@ -11,6 +11,7 @@ from bot.github.port import Answer, Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
+from bot.vocabulary import CommentId
 from tests.features.claims.harness import operation_of
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
 
@@ -61,6 +62,16 @@ def test_the_branch_checks_conflicts_and_reviews(shift: Shift, asked: Any) -> No
     for words in ("branch fix-login, has conflicts", "ci/build failed", "README.md:1", "Rename it"):
         assert words in printed
     assert "Finished by" not in printed
+
+
+@ASKING
+def test_resolved_line_comments_are_only_counted(shift: Shift, asked: Any) -> None:
+    first = shift.act(acts.Review("tom", WAZAA, NUMBER, "Rename it", at_line=True))
+    shift.do(acts.Review("tom", WAZAA, NUMBER, "Not here", at_line=True))
+    shift.do(acts.ResolveThread("tom", CommentId(first.id)))
+    answer = shift.call("ada", asked)
+    assert [row["text"] for row in answer["reviews"]] == ["Not here"]
+    assert answer["left_out"] == {"resolved_comments": 1}
 
 
 def test_a_fork_chooses_no_words() -> None:
