@@ -81,7 +81,7 @@ class FeedbackReader:
         )
         return await self._list(ChangeList("line comments", path, LineComment, order, size=100))
 
-    async def unresolved(self) -> list[LineComment]:
+    async def unresolved_comments(self) -> list[LineComment]:
         """The comments on lines. Only GraphQL says which are resolved; if it does not answer, none is."""
         comments, resolved = await self._line_comments(), set[str]()
         if comments:

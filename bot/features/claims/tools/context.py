@@ -14,7 +14,7 @@ from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.finished import how_finished
 from bot.features.claims.tools.holds import questions
-from bot.features.claims.tools.pull_report import add_to_context
+from bot.features.claims.tools.pull_report import add_to_context, says_something
 from bot.github import changes, reader
 from bot.github.changes import ChangedComment
 from bot.github.objects import NOBODY, actor, instant
@@ -79,12 +79,11 @@ class _Collector:
 
     async def comments(self, item: IssueId) -> list[JsonObject]:
         """The newest first, without those of ecos and mere commands."""
-        app, readable = self.caller.state.app, list[JsonObject]()
+        readable = list[JsonObject]()
         comments = [
             comment
             for comment in reversed(await self._comments(item))
-            if comment.body and not (app and actor(comment.user).id == app.user)
-            if not comment.body.startswith("/ecos ") or "\n" in comment.body.strip()
+            if says_something(self.caller, comment.user, comment.body)
         ]
         editors = await self._editors(item, comments)
         passages = await asyncio.gather(

@@ -11,7 +11,7 @@ from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
 from bot.github import ci
 from bot.github.changes import Review
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
-from bot.github.objects import GHOST, Comment, actor, instant
+from bot.github.objects import GHOST, Account, Comment, actor, instant
 from bot.messaging.events.formats import timestamp
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.claims import closers
@@ -112,7 +112,7 @@ async def _read(caller: Caller, pull: IssueId) -> _Feedback:
     ref = IssueRef(home.snapshot.name, pull.number)
     github = FeedbackReader(caller.access.github.send, home.installation, ref, {})
     shown, reviews, lines, comments = await asyncio.gather(
-        github.pull(), github.reviews(), github.unresolved(), github.comments()
+        github.pull(), github.reviews(), github.unresolved_comments(), github.comments()
     )
     feedback = _Feedback(shown, texts=(*reviews, *lines, *comments), missing=github.missing)
     if not (head := shown.head.sha if shown and shown.head else state.heads.get(pull)):
@@ -127,7 +127,7 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
     branch = head.ref if head and head.repo and head.repo.id == pull.repo else None
     commit = head.sha if head else caller.state.heads.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
-    said = (text for text in feedback.texts if _time(text) and _says_something(caller, text))
+    said = (text for text in feedback.texts if _time(text) and _is_feedback(caller, text))
     written = sorted(said, key=lambda text: (_time(text), text.id))
     rows = await asyncio.gather(*(_row(caller, pull, text, bool(branch)) for text in written))
     reviews = [row for row in rows if row]
@@ -168,13 +168,17 @@ def _time(text: Review | Comment) -> Instant:
     return instant(at) if at else Instant(0)
 
 
-def _says_something(caller: Caller, text: Review | Comment) -> bool:
+def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
+    has_verdict = isinstance(text, Review) and text.verdict is not None
+    return has_verdict or says_something(caller, text.user, text.body)
+
+
+def says_something(caller: Caller, author: Account | None, body: str | None) -> bool:
     """Not what ecos wrote, nor a mere command."""
-    app, body = caller.state.app, (text.body or "").strip()
-    if app and actor(text.user, GHOST).id == app.user:
+    app, words = caller.state.app, (body or "").strip()
+    if app and actor(author).id == app.user:
         return False
-    mere_command = body.startswith("/ecos ") and "\n" not in body
-    return bool((isinstance(text, Review) and text.verdict) or (body and not mere_command))
+    return bool(words) and (not words.startswith("/ecos ") or "\n" in words)
 
 
 async def _row(

@@ -31,7 +31,7 @@ def repairable(caller: Caller, item: IssueId) -> IssueId | None:
     return pull if pull and pull.repo in caller.works else None
 
 
-def interrupted(caller: Caller, item: IssueId) -> IssueId | None:
+def interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
     """The pull request that the expired claim of ``item`` was repairing, if it still needs that."""
     claim = LAPSED.of(caller.state).get(item)
     pull = claim.pull if claim else None
@@ -85,7 +85,7 @@ def without_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
 async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     """Whether the holder of ``item`` may have opened ``pull``.
 
-    An agent without an account pushes as some person with rights, so only the time and the issues tell its work from theirs.
+    An agent without an account pushes as some person with rights, so only time and issues tell whose work it is.
     """
     snapshot, claim = caller.state.items[pull], CLAIMS.of(caller.state).get(item)
     if caller.holder.login:

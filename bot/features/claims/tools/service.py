@@ -27,7 +27,7 @@ from bot.features.claims.tools.next_issue import NextIssue
 from bot.features.claims.tools.overlaps import claim_with_paths
 from bot.features.claims.tools.pull_report import RecentFeedback
 from bot.features.claims.tools.repairs import (
-    interrupted,
+    interrupted_repair,
     is_callers,
     repairable,
     with_repair,
@@ -106,7 +106,7 @@ class ClaimTools:
         async with self._backlog.screening.turn(caller):
             if barred := await self._backlog.screening.refusal(caller, item):
                 return barred
-            pull = interrupted(caller, item) if token else repairable(caller, item)
+            pull = interrupted_repair(caller, item) if token else repairable(caller, item)
             reasons_to_repair = flaws(pull, caller.state) if pull else []
             call = WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
             cause = await self._decide(caller, call)

@@ -1,4 +1,4 @@
-"""Of GitHub's GraphQL API, only ``minimizeComment`` and queries for editors and review threads. Its errors have the status 200."""
+"""Of GitHub's GraphQL API, only ``minimizeComment``, editors and review threads. Its errors have the status 200."""
 
 import re
 from base64 import urlsafe_b64decode
