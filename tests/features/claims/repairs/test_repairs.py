@@ -116,7 +116,8 @@ def test_only_people_with_rights_ask_for_repairs(shift: Shift) -> None:
     shift.says("tom", ISSUE, "/ecos repair")
     assert shift.repairs() == ASKED
     events = shift.call("ada", Inbox())["events"]
-    assert [one["reason"] for one in events if one["type"] == "repair.needed"] == ASKED
+    (needed,) = (event for event in events if event["type"] == "repair.needed")
+    assert ([needed["reason"]], "`next`" in needed["message"]) == (ASKED, True)
 
 
 def test_another_agent_gets_it_once_the_first_is_silent() -> None:
@@ -133,6 +134,7 @@ def test_another_agent_gets_it_once_the_first_is_silent() -> None:
     assert shift.repairs("bob") == CHANGES
     assert (shift.repairs("ada"), shift.status(ISSUE)) == ([], "in-review bob")
     assert shift.call("ada", Done(ISSUE, token))["reason"] == "not-holder"
+    assert "another agent" in shift.call("ada", Inbox())["events"][-1]["message"]
 
 
 @pytest.mark.parametrize("released", [True, False])
