@@ -5,6 +5,7 @@ Snapshots only save time: if one cannot be saved, the supervisor logs that and t
 
 import asyncio
 from collections.abc import Callable
+from time import thread_time
 
 from bot.log.history import Snapshot
 from bot.log.ledger import Ledger
@@ -14,6 +15,8 @@ EVERY = 10_000
 """Entries after which the state is saved."""
 PAUSE = 10.0
 """Seconds between two checks of how far the log has grown."""
+REST = 20
+"""Checks that are left out for each second of CPU that a snapshot took: it delays requests, so it gets 0.5 % of the time."""
 
 
 class Snapshots:
@@ -25,6 +28,7 @@ class Snapshots:
     ) -> None:
         self._ledger, self._state, self._snapshot_of = ledger, state, snapshot_of
         self._saved = state().applied
+        self._cpu_seconds = 0.0
         self.fault: str | None = None
 
     async def run(self) -> None:
@@ -32,6 +36,7 @@ class Snapshots:
             await asyncio.sleep(PAUSE)
             if self._state().applied - self._saved >= EVERY:
                 await self.save()
+                await asyncio.sleep(PAUSE * REST * self._cpu_seconds)
 
     async def save(self) -> None:
         """Save the state if it has changed. Raises Outage."""
@@ -41,5 +46,7 @@ class Snapshots:
             self._saved, self.fault = state.applied, None
 
     def _save(self, state: State) -> None:
+        start = thread_time()
         if (snapshot := self._snapshot_of(state)) is not None:
             self._ledger.save_snapshot(snapshot)
+        self._cpu_seconds = thread_time() - start

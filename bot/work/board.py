@@ -40,12 +40,18 @@ class Board:
         """What :func:`sort_out` gives for the same items. It is valid until the next :meth:`advance`."""
         if plan is None:
             return Sorted(self._ready, self._others)
+        if plan not in self._sorted:
+            self._sorted[plan] = self._sort_plan(plan)
+        return self._sorted[plan]
+
+    def _sort_plan(self, plan: IssueId) -> Sorted:
         if plan not in self._scopes:
             if len(self._scopes) >= PLANS:
                 self._scopes.clear()
+                self._sorted.clear()
             self._scopes[plan] = scope(plan, self.work)
         items = self._scopes[plan]
-        ready = [one for one in self._ready if one.item in items]
+        ready = sorted((self._ranks[one] for one in items if one in self._ranks), key=Ranked.order)
         others = (one for one in items if one not in self._ranks)
         return Sorted(
             ready, {one: self._others.get(one) or self.work.status(one) for one in others}
@@ -56,8 +62,10 @@ class Board:
         self.work, self._ready, self._others = work, [*found.ready], {**found.others}
         self._ranks = {one.item: one for one in found.ready}
         self._scopes: dict[IssueId, set[IssueId]] = {}
+        self._sorted: dict[IssueId, Sorted] = {}
 
     def _update(self, found: dict[IssueId, bool], work: Work) -> None:
+        self._sorted.clear()
         reshaped = [item for item, differs in found.items() if differs]
         if reshaped:
             self._scopes.clear()

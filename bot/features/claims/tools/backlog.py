@@ -21,6 +21,7 @@ from bot.features.claims.tools.screening import Screening, explained
 from bot.features.claims.tools.waiting import WaitingCalls
 from bot.messaging.events.formats import timestamp
 from bot.record.payload import Decided, Payload
+from bot.record.policy import AgentRules
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, closed_by
 from bot.state.feature_tables.holds import answered_for
 from bot.state.feature_tables.repairs import repair_of
@@ -60,7 +61,10 @@ class Backlog:
     ) -> tuple[Sorted, dict[IssueId, Barrier]]:
         """Like :meth:`sorted`, but the ready issues that the caller may not take are apart."""
         backlog, barrier = self.sorted(caller, plan, wanted), self.screening.known(caller)
-        barriers = {rank.item: its for rank in backlog.ready if (its := barrier(rank.item))}
+        ranks = backlog.ready if caller.state.policy.agent_rules != AgentRules() else ()
+        barriers = {rank.item: its for rank in ranks if (its := barrier(rank.item))}
+        if not barriers:
+            return backlog, barriers
         allowed = [rank for rank in backlog.ready if rank.item not in barriers]
         return Sorted(allowed, backlog.others), barriers
 
