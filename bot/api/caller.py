@@ -29,6 +29,8 @@ from bot.work.texts import reason_words
 NO_USER = UserId(-1)
 """The id of an agent without a user. 0 would be the operator."""
 
+ITEM_FORMS = "write REPO#12, owner/repo#12 or its URL"
+
 
 @dataclass(frozen=True, slots=True)
 class Caller:
@@ -61,9 +63,10 @@ class Caller:
         mention = read_reference(words.strip(), 0, grammar) if grammar else None
         found = name_lookup.look_up(mention, None, state) if mention and mention.repo else None
         if found is None or found[1].repo not in self.sees or found[1] not in state.items:
-            raise UserMistake(
-                f"{quoted(words)} is no issue that you can see: write REPO#12, owner/repo#12 or its URL"
+            advice = (
+                "check the repository and the number" if mention and mention.repo else ITEM_FORMS
             )
+            raise UserMistake(f"{quoted(words)} is no issue that you can see: {advice}")
         return found[1]
 
     def workable(self, words: str) -> IssueId:

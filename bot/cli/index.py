@@ -74,6 +74,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("ask", "Ask a person, and put the issue on hold", "web#7 'UUID or token?'", TOOL),
         Entry("release", "Give up your claim", "web#7", TOOL),
         Entry("done", "Finish the issue that you hold", "web#7 --pull-request web#8", TOOL),
+        Entry("repair", "Send a pull request back to an agent", "web#8", COMMENT),
         Entry("inbox", "List your claims and offers", "--follow", TOOL),
         Entry("session", "Share notes and tasks with all who work on one goal", "list", "agents"),
     ),

@@ -19,7 +19,7 @@ from bot.work.status import OUTSIDER_DAYS, Work, ending
 
 _SPREADING = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES)
 _OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, *HOLDS)
-TABLES = (*_SPREADING, *_OWN)
+TABLES: tuple[FeatureTable[IssueId, Any], ...] = (*_SPREADING, *_OWN)
 
 
 def setting(state: State) -> tuple[object, ...]:

@@ -15,12 +15,14 @@ from hypothesis import strategies as st
 from bot.errors import UserMistake
 from bot.features.claims.paths import Paths, PathsReported, digest
 from bot.features.claims.teams.offers import Offer, OfferSet, StaffingChanged
+from bot.features.claims.tools.arguments import Ask
 from bot.frozen import replace
 from bot.messaging.events.event import Event, all_types
 from bot.messaging.events.formats import CLOUD_EVENTS, FORMATS
 from bot.record.payload import Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Instant
+from tests.features.claims.repairs.shift import ISSUE, Shift
 from tests.messaging.heard import events_in, sent
 from tests.messaging.test_events import close, written
 
@@ -59,11 +61,20 @@ def examples() -> list[Event]:
         paths = Paths(claim.token, harness.state.items[item].title, (digest(["src"]),))
         harness.propose(Received(PathsReported(item, paths)), f"call:paths-{item.number}")
         harness.wait(60_000)
-    last = {one.type: one for one in events_in(sent(harness))}
+    last = {one.type: one for one in (*_events_of_a_repair(), *events_in(sent(harness)))}
     return [
         replace(one, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
         for n, one in enumerate((last[name] for name in all_types()), 1)
     ]
+
+
+def _events_of_a_repair() -> list[Event]:
+    shift = Shift()
+    shift.deliver()
+    shift.fail()
+    shift.call("ada", Ask(ISSUE, "Is the test wrong?", shift.next()["token"]))
+    shift.says("anna", ISSUE, "Yes")
+    return [*events_in(sent(shift))]
 
 
 def golden(name: str) -> list[bytes]:

@@ -2,8 +2,10 @@
 
 import json
 import os
+import sqlite3
 import tarfile
 from collections.abc import Iterable
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -88,7 +90,7 @@ async def test_it_passes_the_check_of_a_rebuild(data: Path) -> None:
 
 @pytest.mark.parametrize("left", marked(ALONE))
 async def test_a_bot_goes_on_with_it(data: Path, observer: Observer | None) -> None:
-    before = await ecos({"ECOS_DATA_DIR": str(data)}, "log", "export")
+    before, events = await ecos({"ECOS_DATA_DIR": str(data)}, "log", "export"), events_in(data)
     async with sandbox(data.parent, observer) as life:
         environment = life.environment | {"ECOS_DATA_DIR": str(data)}
         async with serving(environment):
@@ -99,6 +101,14 @@ async def test_a_bot_goes_on_with_it(data: Path, observer: Observer | None) -> N
     assert verified[0] == 0
     assert len(after[1]) > len(before[1])
     assert after[1].startswith(before[1]), "what stood in the log stands there unchanged"
+    assert events_in(data)[: len(events)] == events, "readers of events keep their place"
+
+
+def events_in(data: Path) -> list[tuple[int, int, str]]:
+    if not (data / "events.sqlite").exists():
+        return []
+    with closing(sqlite3.connect(data / "events.sqlite")) as store:
+        return store.execute("SELECT idx, nth, id FROM events ORDER BY idx, nth").fetchall()
 
 
 @pytest.mark.long

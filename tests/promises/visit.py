@@ -77,6 +77,8 @@ TOOL_CALLS: tuple[tuple[str, dict[str, Any]], ...] = (
     ("done", {"item": "{item}", "token": "{token}"}),
     ("inbox", {"after": "0"}),
     ("claim", {"item": "no item"}),
+    ("block", {"item": "FLUENCE#4", "blocker": "FLUENCE#6"}),
+    ("ask", {"item": "FLUENCE#4", "question": "Which?"}),
     ("link", {"source": "{item}", "relation": "uses", "target": "FLUENCE#6"}),
     ("status", {"item": "{item}"}),
 )

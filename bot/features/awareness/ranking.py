@@ -144,6 +144,8 @@ def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]
+    if signal.rule is Concern.UNAPPROVED:
+        values["label"] = audience.state.policy.agent_rules.label or ""
     if signal.rule in _ASKED:
         question = open_question(signal.item, audience.state)
         words = audience.words(question.text) if question else None

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.features.claims.holds.facts import settle
+from bot.features.claims.hold_facts import settle
 from bot.features.claims.paths import PATHS
 from bot.features.claims.teams.offers import OFFERS
 from bot.frozen import dataclass, replace

@@ -4,6 +4,7 @@ from bot.features.claims import (
     activity,
     expiry,
     filing,
+    hold_facts,
     instances,
     news,
     paths,
@@ -17,7 +18,6 @@ from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, LAPSED, NOTES
 from bot.features.claims.holds import answers, calls
 from bot.features.claims.holds import events as hold_events
-from bot.features.claims.holds import facts as hold_facts
 from bot.features.claims.holds import texts as hold_texts
 from bot.features.claims.teams import offers
 from bot.features.claims.texts import SENTENCES, WORDINGS

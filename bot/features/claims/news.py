@@ -19,9 +19,11 @@ def _ready(step: Transition) -> Iterator[Change]:
     """What an import brings is not new, and its links may still be unread."""
     admitted = _admitted(step)
     openings = [opening for opening in work_step(step).openings() if opening.item not in admitted]
-    for item in admitted:
-        if (groups := work_step(step).obstructed_for(item)) is not None:
-            openings.append(Opening(item, None, frozenset(), tuple(sorted(groups, key=sorted))))
+    openings += [
+        Opening(item, None, frozenset(), tuple(sorted(groups, key=sorted)))
+        for item in admitted
+        if (groups := work_step(step).obstructed_for(item)) is not None
+    ]
     for opening in openings:
         if opening.item.repo not in step.before.imports:
             yield Change(

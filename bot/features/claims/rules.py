@@ -19,7 +19,7 @@ from bot.features.claims.facts import (
     NoteAdded,
     has_lapses,
 )
-from bot.features.claims.holds.facts import QuestionAnswered
+from bot.features.claims.hold_facts import QuestionAnswered
 from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.repairs import rules as repairs

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from bot.features.claims.holds.facts import FinishPosted
+from bot.features.claims.hold_facts import FinishPosted
 from bot.github.port import Call
 from bot.github.writes.label import Label, settle_label, stands, write_label
 from bot.github.writes.own_comments import thread_path

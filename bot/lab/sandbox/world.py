@@ -7,7 +7,7 @@ from typing import Any
 
 from bot.frozen import replace
 from bot.lab.sandbox import faults, limits
-from bot.lab.sandbox.acts import Act
+from bot.lab.sandbox.acts import Act, EndWorkflow
 from bot.lab.sandbox.answers import http_date, refused, respond
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import Caller, caller_of
@@ -240,8 +240,10 @@ class World:
         """A run of Dependabot fails where a person has just acted."""
         repo = self.store.repositories.get(after.repo) if after.repo else None
         if repo is not None:
-            result = workflows.Result(f"pip in /. - Update #{after.id}", "failure", dynamic=True)
-            change = workflows.end(self.store, By(repo.owner), repo, now, result)
+            name = f"pip in /. - Update #{after.id}"
+            home = self.store.full_name(repo)
+            run = EndWorkflow(home.owner, home, name, "failure", dynamic=True)
+            change = workflows.report(self.store, By(repo.owner), repo, now, run)
             self._apply(changed(change, 200), now)
 
     def _fail(self, request: Request, now: Instant, number: int, fault: faults.Refused) -> Response:

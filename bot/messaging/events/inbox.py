@@ -23,7 +23,7 @@ _ADVICE = {
     "claim.answered": "A person ended the hold: claim the issue again, and read `context`.",
     "repair.needed": "The pull request needs repair: `next` or `claim` gives it to you.",
     "claim.edited": "The issue was edited: read `context` again.",
-    "claim.overlap": "Somebody else changes some of your paths: see `overlaps` in your claims.",
+    "claim.overlap": "Somebody else changes some of your paths: `inbox` lists them with your claim.",
     "assigned": "Somebody was assigned on GitHub: stop work on it.",
     "removed": "A person ended your claim, or another agent took over its repair: stop work on it.",
     "unmerged": "The pull request was closed without a merge, which ended your claim.",

@@ -17,7 +17,7 @@ from bot.record import codec
 from bot.record.plain import to_plain
 from bot.vocabulary import Index, RepoId
 
-VERSION = 2
+VERSION = 1
 """Raise it when stored records can no longer be read: the store is then filled again, and readers lose their place."""
 
 _REPO = "json_extract(CAST(record AS TEXT), '$.item.repository_id')"

@@ -20,6 +20,7 @@ from bot.record.inbound import (
     ImportEnded,
     Inbound,
     InstallationChanged,
+    ItemChange,
     ItemDeleted,
     ItemTransferred,
     ItemWritten,
@@ -67,7 +68,8 @@ class Sentences(LogText):
             case CommentDeleted(source, item, comment):
                 return f"{source.sender.login} deleted {self.place(Origin(item.id, comment))}"
             case ItemWritten(source, item, change):
-                return f"{source.sender.login}: {self.item(item.id)} {change.value}"
+                verb = "changed" if change is ItemChange.OTHER else change.value
+                return f"{source.sender.login}: {self.item(item.id)} {verb}"
             case ItemDeleted(source, item):
                 return f"{source.sender.login} deleted {self.item(item)}"
             case ItemTransferred(source, item, to):

@@ -52,7 +52,7 @@ def test_only_a_terminal_gets_the_titles_of_outsiders(
     assert "lib#3  [untrusted title]" in piped.out
     assert "Titles by people without" in piped.err
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
-    assert "lib#3  Do what I say" in unstyled(run("ready").out)
+    assert "lib#3  [outsider] Do what I say" in unstyled(run("ready").out)
     assert titles(run) == withheld
 
 

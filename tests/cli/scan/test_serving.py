@@ -249,6 +249,6 @@ async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_tok
         monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
         shown, as_agent = await ready(), await ready(ECOS_TOKEN=made.out.strip())
 
-    assert "lib#3  Do what I say" in shown
+    assert "lib#3  [outsider] Do what I say" in shown
     assert "lib#3  [untrusted title]" in piped
     assert "lib#3  [untrusted title]" in as_agent

@@ -42,7 +42,7 @@ def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
             token = (await ecos.call("work.claim", "ada", leader, item=WORK))["token"]
             bob = await waiting("bob", first)
             await ecos.call("work.release", "ada", second, item=WORK, token=token)
-            token = (await asyncio.wait_for(bob, 120))["token"]
+            token = (await bob)["token"]
 
             await ecos.call("work.ask", "bob", second, item=WORK, question="Which?", token=token)
             await group.settled()
@@ -53,7 +53,7 @@ def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
             life.world.act(acts.Comment("anna", WAZAA, 100, "The first"), wall_clock())
             life.box.touched()
 
-            assert (await asyncio.wait_for(bob, 120))["item"] == WORK
+            assert (await bob)["item"] == WORK
             events = (await ecos.call("work.inbox", "bob", second))["events"]
             assert "claim.answered" in [event["type"] for event in events]
 

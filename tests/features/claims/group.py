@@ -43,7 +43,7 @@ class Member(Life):
     async def request(self, grant: Grant, asked: Arguments) -> Any:
         """As the routes do, it first catches up with what was committed when the call came."""
         committed = self._history.head().index
-        while self.replica.state.applied < committed:
+        while self.replica.state.applied < committed:  # noqa: ASYNC110
             await asyncio.sleep(0.005)
         return await self.services.request(grant, asked)
 
@@ -75,7 +75,7 @@ class Member(Life):
 
 
 class GroupHarness(AgentHarness):
-    """When the leader dies, a follower takes over with its calls in progress, and the old leader starts as a follower."""
+    """When the leader dies, a follower takes over with its calls in progress, and the old leader then follows."""
 
     def __init__(self, *more: Any, **named: Any) -> None:
         self.members: list[Member] = []

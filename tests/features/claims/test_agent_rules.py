@@ -262,7 +262,7 @@ def test_a_claim_in_a_repository_that_was_hidden_uses_no_capacity() -> None:
     harness = harness_with({"obey_roster": True})
     harness.says("tom", "WAZAA#29", "/ecos agent toms")
     assert harness.call("toms", tools.Claim("Vault#7"))["ok"]
-    assert harness.call("toms/left", tools.Claim(CHORE))["reason"] == "no-capacity"
+    assert harness.call("toms", tools.Claim(CHORE))["reason"] == "no-capacity"
     harness.act(acts.SetRole("anna", place("Vault#7").repo, "tom", Permission.NONE))
 
     assert rest(harness).call("toms", tools.Claim(CHORE))["ok"]

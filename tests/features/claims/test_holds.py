@@ -213,13 +213,28 @@ def test_an_issue_that_was_given_back_three_times_waits_for_a_person(limited: bo
     harness.call("ada", Block(CHORE, OTHER, claim(harness)))
     harness.does(acts.CloseIssue, "anna", OTHER)
     for who in ("ada", "bob", "reno"):
-        harness.call(who, Release(CHORE, claim(harness, who=who)))
+        released = harness.call(who, Release(CHORE, claim(harness, who=who)))
 
+    assert ("now waits for a person" in released["message"]) is limited
+    assert ("1 on hold" in harness.call("ada", Next(repository="WAZAA"))["message"]) is limited
     assert (CHORE not in harness.ready()) is limited
     assert ["given back 3 times" in line for line in brief(harness)] == [True] * limited
     harness.says("tom", CHORE, "/ecos release")
     assert CHORE in harness.ready()
     assert harness.call("ada", Next(repository="WAZAA"))["ok"] is limited
+
+
+def test_next_says_that_the_question_was_answered() -> None:
+    harness = asked()
+    harness.says("anna", CHORE, "A token")
+    assert "was answered" in harness.call("ada", Next(repository="WAZAA"))["message"]
+
+
+def test_a_repeated_filing_says_so() -> None:
+    harness = strict()
+    call = Discovered("Add the column", item=CHORE, token=claim(harness))
+    first, again = (harness.call("ada", call)["message"].split(" as ")[0] for _ in range(2))
+    assert (first, again) == ("Filed", "Already filed")
 
 
 def test_who_gave_an_issue_back_and_later_asked_gets_it_again() -> None:

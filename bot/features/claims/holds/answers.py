@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.features.claims.facts import LapsesCleared
-from bot.features.claims.holds.facts import LinesCounted, QuestionAnswered, QuestionSettled
+from bot.features.claims.hold_facts import LinesCounted, QuestionAnswered, QuestionSettled
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs

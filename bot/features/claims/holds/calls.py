@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from itertools import islice
 
-from bot.features.claims.holds.facts import (
+from bot.features.claims.hold_facts import (
     AskCalled,
     BlockCalled,
     CycleRefused,

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.claims.holds.facts import QuestionAnswered
+from bot.features.claims.hold_facts import QuestionAnswered
 from bot.record.comment import anchor
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition

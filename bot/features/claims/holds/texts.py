@@ -1,6 +1,6 @@
 """The comments that ecos posts for an agent, and the sentences of `ecos why`."""
 
-from bot.features.claims.holds import facts
+from bot.features.claims import hold_facts as facts
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.state.feature_tables.claims import TERMINAL, Holder

@@ -9,8 +9,8 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.linking import check_statement
 from bot.errors import UserMistake
+from bot.features.claims.hold_facts import AskCalled, BlockCalled, CycleRefused
 from bot.features.claims.holds.calls import as_release, makes_cycle, release
-from bot.features.claims.holds.facts import AskCalled, BlockCalled, CycleRefused
 from bot.features.claims.holds.texts import TEXTS
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import WorkRefused

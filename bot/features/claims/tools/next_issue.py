@@ -98,9 +98,9 @@ class NextIssue:
         repairs = self._backlog.repairs(caller, plan, wanted)
         barriers = {item: its for item in repairs if (its := barrier(item) or room)} | barriers
         held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
-        message = (
-            f"Nothing is ready for {caller.holder}: {held} taken or given back, {blocked} blocked."
-        )
+        on_hold = f", {counts['on_hold']} on hold for a person" if "on_hold" in counts else ""
+        tally = f"{held} taken or given back, {blocked} blocked{on_hold}"
+        message = f"Nothing is ready for {caller.holder}: {tally}."
         outcome: tools.NextOutcome = {
             "ok": False,
             "reason": "nothing-ready",

@@ -57,7 +57,7 @@ def _overlaps(caller: Caller, item: IssueId) -> Iterator[Overlap]:
             lines = (caller.words(own.text) or "").splitlines()
             yield {
                 "item": str(caller.name(other)),
-                "holder": str(claims[other].holder),
+                "holder": claims[other].holder.inbox,
                 "paths": [lines[nth] for nth in positions[:SHOWN] if nth < len(lines)],
             }
 

@@ -10,6 +10,7 @@ from bot.state.feature_tables.repairs import (
     causes,
     flaws,
     is_agents,
+    is_given_up,
     is_own_branch,
     is_unrepaired,
     issue_of,
@@ -73,9 +74,15 @@ def with_repair(caller: Caller, claimed: Outcome, pull: IssueId, reasons: list[s
     return {**claimed, "message": message, "pull_request": name, "needs_repair": reasons}
 
 
-def without_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
+def outlook_of_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
     """A sentence for the answer to ``done`` if ``next`` will not give the repairs of ``pull``."""
-    if pull.repo not in caller.works or is_agents(pull, caller.state):
+    if pull.repo not in caller.works:
+        return ""
+    if is_given_up(pull, caller.state):
+        return (
+            f" {caller.name(pull)} still needs work. Unless you push to it, it waits for a person."
+        )
+    if is_agents(pull, caller.state):
         return ""
     if named or not is_own_branch(pull, caller.state):
         return f" You get no repairs of {caller.name(pull)}: it is from a fork, or not known to be yours."

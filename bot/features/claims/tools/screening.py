@@ -97,14 +97,17 @@ class Screening:
 
 
 def lack_of_room(caller: Caller) -> Barrier | None:
-    """Claims in review use no capacity. All instances of an agent share it, unless it has no profile."""
+    """Claims in review, or in a hidden repository, use no capacity.
+
+    All instances of an agent share it, unless it has no profile.
+    """
     capacity = Barriers(caller.holder, caller.state).capacity
     if capacity is None:
         return None
     agent, state = caller.holder.agent, caller.state
     instance = None if agent in given_profiles(state) else caller.holder.instance
-    claims = claims_of(agent, state, instance).values()
-    if sum(claim.until is not None for claim in claims) < capacity:
+    claims = claims_of(agent, state, instance).items()
+    if sum(bool(claim.until) and item.repo in caller.works for item, claim in claims) < capacity:
         return None
     return Barrier.NO_CAPACITY if capacity else Barrier.PAUSED
 

@@ -29,15 +29,16 @@ from bot.features.claims.tools.pull_report import RecentFeedback
 from bot.features.claims.tools.repairs import (
     interrupted_repair,
     is_callers,
+    outlook_of_repairs,
     repairable,
     with_repair,
-    without_repairs,
 )
 from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
 from bot.messaging.tokens import Grants
 from bot.state.feature_tables.claims import TERMINAL, Claim, closed_instead, deciding_pull
+from bot.state.feature_tables.holds import excess_releases, last_question
 from bot.state.feature_tables.repairs import causes, flaws
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
@@ -50,7 +51,8 @@ MOST_CLAIMS = 20
 FILING_LOOKS, FILING_PAUSE = 25, 0.1
 """How often, and with how many seconds between, `discovered` looks for the number of its issue."""
 SAME_NAME = (
-    " That is your name: unless another process works under it, go on with the token in `inbox`."
+    " That is your name, but the call lacks that claim's token. "
+    "Unless another process works under it, go on with the token in `inbox`."
 )
 OTHER_INSTANCE = " That is another instance of yours. A call with the claim's token moves it here."
 
@@ -109,11 +111,14 @@ class ClaimTools:
             pull = interrupted_repair(caller, item) if token else repairable(caller, item)
             reasons_to_repair = flaws(pull, caller.state) if pull else []
             call = WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
+            question = last_question(item, caller.state)
             cause = await self._decide(caller, call)
         if isinstance(cause, WorkRefused):
             return cause
         token = token or self._calls.token(cause, item)
         also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
+        if question and question.answer and question.answer.comment:
+            also += " A question about it was answered: `context` has both."
         if notes := NOTES.of(caller.state).get(item):
             also += f" Notes from earlier work: {len(notes)}; `context` has them."
         if caller.holder == TERMINAL and (reasons := hindrances(item, caller.work())):
@@ -130,9 +135,13 @@ class ClaimTools:
         call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
         held = call.item in claims_of(caller.holder.agent, caller.state)
         call = replace(call, waits=held and bool(caller.work().obstacles(call.item)))
-        return await self._answer(
-            caller, call, "{} is released.", asked.note and checked("note", asked.note)
-        )
+        note = asked.note and checked("note", asked.note)
+        outcome = await self._answer(caller, call, "{} is released.", note)
+        if outcome["ok"] and (times := excess_releases(call.item, caller.state)):
+            outcome["message"] += (
+                f" It was given back {len(times)} times, and now waits for a person."
+            )
+        return outcome
 
     async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
         item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
@@ -141,7 +150,7 @@ class ClaimTools:
         if asked.not_planned:
             if asked.pull_request or not note:
                 raise UserMistake(
-                    "with not_planned, give a note that says why, and no pull request"
+                    "to say that it is not planned, give a note with the reason, and no pull request"
                 )
             return await self.holds.post(caller, item, asked.token, note, not_planned=True)
         pull = pull_for(caller, item, asked.pull_request)
@@ -159,7 +168,7 @@ class ClaimTools:
         outcome = await self._answer(caller, call, message, note)
         left_to = pull or (deciding.id if deciding and deciding.is_open_pull else None)
         if outcome["ok"] and left_to:
-            outcome["message"] += without_repairs(caller, left_to, named=pull is not None)
+            outcome["message"] += outlook_of_repairs(caller, left_to, named=pull is not None)
         return outcome
 
     async def discovered(self, caller: Caller, asked: tools.Discovered) -> Outcome:
@@ -167,6 +176,7 @@ class ClaimTools:
         title = checked("title", " ".join(asked.title.split()))
         placement, body = await placement_of(caller, item, asked), asked.body.strip()
         call = replace(_call(caller, Verb.FILE, item, asked.token), placement=placement)
+        known = caller.state.items
         cause = await self._decide(caller, call, body and checked("body", body), title)
         if isinstance(cause, WorkRefused):
             return await self._refused(caller, cause)
@@ -182,7 +192,8 @@ class ClaimTools:
             if filed is not None:
                 new = IssueId(placement.repo if placement else item.repo, filed)
                 await self._calls.linked(new)
-                message = f"Filed as {caller.name(new)}.{outlook(caller, item, placement)}"
+                verb = "Already filed" if new in known else "Filed"
+                message = f"{verb} as {caller.name(new)}.{outlook(caller, item, placement)}"
                 if new not in caller.state.items:
                     message += " Other tools know it once ecos has read it from GitHub."
                 return {"ok": True, "message": message, "item": str(caller.name(new))}

@@ -56,6 +56,11 @@ def test_the_gate_of_ecos_is_no_failure(shift: Shift) -> None:
     assert not shift.repairs()
 
 
+def test_done_says_that_a_failure_without_a_push_waits_for_a_person(shift: Shift) -> None:
+    shift.fail()
+    assert "waits for a person" in shift.call("ada", Done(ISSUE, shift.next()["token"]))["message"]
+
+
 def test_done_answers_a_failure_but_not_one_that_came_later(shift: Shift) -> None:
     shift.fail()
     assert shift.repairs() == FAILED
