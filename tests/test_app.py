@@ -1,6 +1,7 @@
 """The replica as a whole, where no smaller part can show it."""
 
 import asyncio
+from itertools import count
 from pathlib import Path
 
 import httpx
@@ -92,3 +93,26 @@ async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
             await replica.broken()
         ready = await web.get("/readyz")
         assert (ready.status_code, ready.json()["checks"]["tasks"]["ok"]) == (503, False)
+
+
+async def test_a_costly_snapshot_delays_the_next_one_but_not_the_last(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(snapshots, "EVERY", 1)
+    monkeypatch.setattr(snapshots, "PAUSE", 0.001)
+    monkeypatch.setattr(snapshots, "thread_time", count(step=1_000_000).__next__)
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as replica:
+            with LedgerReader(life.settings().ledger) as history:
+                life.say("anna", "/ecos help")
+                while (first := history.latest_snapshot(FOLD_VERSION)) is None:
+                    assert not replica.ended
+                    await asyncio.sleep(0.01)
+                life.say("anna", "/ecos help")
+                await settled(life, replica)
+                assert history.latest_snapshot(FOLD_VERSION) == first
+        with LedgerReader(life.settings().ledger) as history:
+            last = history.latest_snapshot(FOLD_VERSION)
+
+    assert last is not None
+    assert last.index > first.index

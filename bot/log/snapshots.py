@@ -16,7 +16,7 @@ EVERY = 10_000
 PAUSE = 10.0
 """Seconds between two checks of how far the log has grown."""
 REST = 20
-"""Checks that are left out for each second of CPU that a snapshot took: it delays requests, so it gets 0.5 % of the time."""
+"""Checks left out for each second of CPU that a snapshot took. It delays requests, so it gets 0.5 % of the time."""
 
 
 class Snapshots:
