@@ -49,6 +49,10 @@ class ResultPoll:
         self._watches: dict[Target, _Watch] = {}
         self._refused: dict[tuple[RepoId, str], Instant] = {}
 
+    def asked(self) -> Iterator[Instant]:
+        """When each commit was last read."""
+        return (watch.asked for watch in self._watches.values())
+
     def due(
         self, state: State, polls: Mapping[RepoId, RepositoryPoll], pace: Polling, now: Instant
     ) -> Target | None:

@@ -74,6 +74,7 @@ class Poller(FeatureWorker):
         self._reading = 0
         self._queue: deque[Signal] = deque()
         self._check = Signal(context.scheduler)
+        self._results = ResultPoll()
 
     @property
     def _pace(self) -> Polling:
@@ -84,7 +85,9 @@ class Poller(FeatureWorker):
         """Since when the repositories and all their issues were listed, and since when all their other lists."""
         polls = [served.poll for repo, served in self._served.items() if self._is_polled(repo)]
         issues = min((self._listed_at, *(poll.polled for poll in polls)))
-        return issues, min((issues, *(poll.others_polled for poll in polls)))
+        return issues, min(
+            (issues, *(poll.others_polled for poll in polls), *self._results.asked())
+        )
 
     async def run(self) -> None:
         context = self._context
@@ -328,7 +331,7 @@ class Poller(FeatureWorker):
 
     async def _read_results(self) -> None:
         """One commit in each active interval, so they take at most 12 requests a minute."""
-        context, results = self._context, ResultPoll()
+        context, results = self._context, self._results
         while True:
             await context.scheduler.sleep_until(Instant(context.now + self._pace.active))
             if not context.state.links_of or not self._may_ask() or self._is_saving():
