@@ -28,7 +28,8 @@ from bot.vocabulary import RepoName
 from bot.work.order import open_items, sort_out
 from bot.work.status import for_readers
 
-PACES = {"one a second": 1, "no pause": 0}
+PACES = {"one in 2 s": 2, "one a second": 1, "no pause": 0}
+"""Seconds between two claims of an agent. A claim and its release are two calls."""
 AIMED = 100
 """The aim is for up to so many agents, so their paced rows run longer. Rows with more take long, and run once."""
 WAITING = 200
@@ -54,7 +55,8 @@ def run(size: Size) -> dict[str, Any]:
             closing(Table(folder / "peer", size.items, ready(size.items))) as table,
         ):
             terminal = Caller(port, token_in(folder / "data").read_text("ascii"))
-            agents = uvloop.run(_registered(terminal, size))
+            uvloop.run(_check_backlog(terminal, size))
+            agents = uvloop.run(_registered(terminal, "agent", 1 + max(size.agents)))
             for count in size.agents:
                 for _ in range(size.repetitions if count <= AIMED else 1):
                     uvloop.run(_compare(rows, agents[: 1 + count], bot, table, size))
@@ -62,7 +64,9 @@ def run(size: Size) -> dict[str, Any]:
             deliveries = template(
                 sandbox.SECRET, there.places(RepoName(sandbox.SPEAKER, REPOSITORIES[0]))
             )
-            notes["all wait for one item"] = uvloop.run(_waiting(agents, deliveries))
+            # New ones, since `next` gives no agent an issue that it gave back.
+            waiters = uvloop.run(_registered(terminal, "waiter", min(len(agents), 1 + WAITING)))
+            notes["all wait for one item"] = uvloop.run(_waiting(waiters, deliveries))
         notes["ranking_us_an_item"] = _ranking(read_settings(environment).ledger)
         floor = {"sync": machine.sync_latency(folder, size.syncs)}
     names = [one for one in rows.samples if not one.startswith(SQLITE)]
@@ -80,15 +84,19 @@ def run(size: Size) -> dict[str, Any]:
     }
 
 
-async def _registered(terminal: Caller, size: Size) -> list[Caller]:
-    agents = []
+async def _check_backlog(terminal: Caller, size: Size) -> None:
     with closing(terminal):
         counts = (await terminal.call("work.ready"))["counts"]
-        assert counts["taken"] == size.items // 10, counts
-        assert counts["ready"] >= ready(size.items), counts
-        for nth in range(1 + max(size.agents)):
+    assert counts["taken"] == size.items // 10, counts
+    assert counts["ready"] >= ready(size.items), counts
+
+
+async def _registered(terminal: Caller, prefix: str, count: int) -> list[Caller]:
+    agents = []
+    with closing(terminal):
+        for nth in range(count):
             added = await terminal.call(
-                "agents.add", name=f"agent-{nth}", repositories=REPOSITORIES
+                "agents.add", name=f"{prefix}-{nth}", repositories=REPOSITORIES
             )
             agents.append(Caller(terminal.port, added["token"]))
     return agents
@@ -99,7 +107,7 @@ async def _compare(
 ) -> None:
     reader, *agents = callers
     for pace, period in PACES.items():
-        seconds = 6 if period and len(agents) <= AIMED else 2
+        seconds = 6 * period if period and len(agents) <= AIMED else 2
         name, times = f"{len(agents):,} agents, {pace}", (seconds * size.tempo, period * size.tempo)
         before, others = bot.cpu_seconds(), machine.Others.watch(bot.pid)
         found = await measure(agents, reader, *times)
@@ -125,7 +133,7 @@ async def _race(agents: Sequence[Caller]) -> dict[str, float]:
 
 
 async def _waiting(callers: Sequence[Caller], deliveries: Template) -> Measures:
-    holder, *agents = callers[: 1 + WAITING]
+    holder, *agents = callers
     measures = await measure_waiting(holder, agents, f"{REPOSITORIES[1]}#1", deliveries)
     return {**measures, "refused_connections": _disconnect(callers)}
 

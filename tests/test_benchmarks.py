@@ -23,7 +23,7 @@ from tests.messaging import redis_servers
 ROOT = Path(__file__).parents[1]
 ROWS = {
     "ingest": {"door", "river"},
-    "agents": {"3 agents, one a second", "3 agents, no pause"},
+    "agents": {"3 agents, one in 2 s", "3 agents, one a second", "3 agents, no pause"},
     "reply": {"reply"},
     "sessions": {"sync", "conflict", "100 offline edits", "2 notes", "20 notes", "200 notes"},
     "group": {
