@@ -157,7 +157,7 @@ async def test_a_client_that_calls_again_has_given_up_the_call_that_waits(
     monkeypatch.setattr("bot.api.mcp_server.SHORTEST_TIMEOUT", 0)
     others = [*side_by_side, await begun(""), await begun(""), await begun("b")]
 
-    result = json.loads((await asyncio.wait_for(first, 10)).body)["result"]["structuredContent"]
+    result = json.loads((await first).body)["result"]["structuredContent"]
     assert (result["ok"], result["reason"]) == (False, "superseded")
     assert [task.cancel() for task in others] == [True] * 5
 

@@ -101,7 +101,7 @@ async def test_nothing_is_lost_and_all_is_in_order(
     assert [*dict.fromkeys(group.lines())] == wanted != group.lines()
     types = {line.split()[1].removeprefix(PREFIX) for line in wanted}
     assert types >= (
-        {one for one in all_types() if "claim" not in one and one != OFFER}  # it has no agents
+        {one for one in all_types() if "claim" not in one} - {OFFER, "repair.needed"}  # no agents
         if name == "ecosystem"
         else {"linked", "blocked", "free"}
     )

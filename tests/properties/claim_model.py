@@ -105,7 +105,7 @@ def _called(issue: Issue, call: Call) -> Issue | None:
     if call.what == "claim":
         new = Claim(call.by, call.token or UNKNOWN, call.lasting, instance=call.instance)
         return replace(issue, claim=new, lapsed=None) if free else None
-    if call.what == "check" and free and issue.lapses:
+    if call.what == "check" and issue.lapses and (free or _may_be_own_pull(issue)):
         claim = issue.lapsed
     if claim is None or (claim.holder, claim.token) != (call.by, call.token):
         return None
@@ -115,6 +115,14 @@ def _called(issue: Issue, call: Call) -> Issue | None:
     claim = replace(claim, instance=call.instance, silent=0)
     ends = {"release": None, "done": replace(claim, done=True)}
     return replace(issue, claim=ends.get(call.what, claim), lapsed=None)
+
+
+def _may_be_own_pull(issue: Issue) -> bool:
+    """The agent whose claim has lapsed may have opened it. One without an account pushes as anybody."""
+    if not issue.pull or not issue.lapsed or issue.claim or issue.assigned:
+        return False
+    own = ACCOUNTS.get(issue.lapsed.holder, issue.pull) == issue.pull
+    return own and not (issue.asked or issue.blocked)
 
 
 def _done(issue: Issue, deed: Deed) -> Issue:

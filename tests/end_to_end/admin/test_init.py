@@ -115,7 +115,7 @@ async def test_from_nothing_to_a_roll_up(tmp_path: Path) -> None:
             assert "1 of 3 done" in (await ecos({}, "status", "api#1"))[1]
             assert "Not saved" in (await ecos(variables, "scan", "anna"))[1]
             token = (await ecos({}, "agent", "add", "ada", "--repositories", "api"))[1].strip()
-            assert "Endpoint" in await ready_over_mcp(token)
+            assert "(anna/api#3): agents need the label" in await ready_over_mcp(token)
             assert (await ecos({}, "adopt"))[0] == 0
             await shown(anna, "/repos/anna/api/issues/1/sub_issues", "Endpoint", bot)
 

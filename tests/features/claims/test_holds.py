@@ -311,7 +311,7 @@ def test_done_without_a_pull_request_says_who_and_how() -> None:
 def test_a_person_confirms_that_an_issue_is_not_planned() -> None:
     harness = strict()
     token = claim(harness)
-    with pytest.raises(UserMistake, match="says why"):
+    with pytest.raises(UserMistake, match="give a note with the reason"):
         harness.call("ada", Done(CHORE, token, not_planned=True))
     harness.call("ada", Done(CHORE, token, "Obsolete", not_planned=True))
     harness.settle()
