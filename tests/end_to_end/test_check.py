@@ -180,6 +180,7 @@ async def test_it_tells_nobody_what_a_token_can_read(
     assert hidden[2].replace("Vault", "Vaults") == missing[2]
 
 
+@pytest.mark.long
 async def test_settings_and_waivers_are_read_from_github(
     tmp_path: Path, observer: Observer | None
 ) -> None:

@@ -126,6 +126,7 @@ async def test_the_stream_of_a_token_has_what_its_user_may_see(
             assert redis_server.call("KEYS", f"*{TOPIC}:r*") == []
 
 
+@pytest.mark.long
 async def test_webhooks_go_on_while_redis_is_down_but_a_wrong_password_is_refused(
     tmp_path: Path,
 ) -> None:

@@ -76,6 +76,7 @@ async def test_a_large_import_is_read_by_a_worker_or_by_the_bot(
     )
 
 
+@pytest.mark.long
 async def test_a_dropped_job_leads_to_a_draft_by_titles(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = "none"

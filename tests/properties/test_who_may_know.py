@@ -409,6 +409,7 @@ def test_a_name_behind_two_corners_takes_the_comment_along() -> None:
     assert "Shop" not in harness.shown("WAZAA#29")[0]
 
 
+@pytest.mark.long
 def test_whenever_the_process_dies_one_comment_stands_anew_and_none_was_edited() -> None:
     def life(course: Course) -> ReplicaHarness:
         harness = ReplicaHarness(course, policy=policy(blocked_label=None))

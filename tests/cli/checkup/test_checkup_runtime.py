@@ -36,6 +36,7 @@ def test_a_log_in_the_future_is_named_with_its_first_such_entry(tmp_path: Path) 
     assert "restore a backup" in line
 
 
+@pytest.mark.long
 @pytest.mark.anyio
 @pytest.mark.parametrize("command", ["doctor", "status"])
 async def test_a_ledger_that_was_deleted_under_the_bot_is_named(

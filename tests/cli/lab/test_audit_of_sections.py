@@ -15,6 +15,8 @@ from bot.lab.demo.run import journal_of, ledger_of
 from bot.lab.sandbox.stories.story import Expectation
 from tests.cli.played import Line, Played
 
+pytestmark = pytest.mark.long
+
 BOT = "ecos[bot]"
 
 

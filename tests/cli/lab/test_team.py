@@ -20,6 +20,8 @@ from bot.operations import TOOLS
 from tests.cli.lab.test_auditor import effects, failing
 from tests.cli.played import Line, Played
 
+pytestmark = pytest.mark.long
+
 HELD = ("shop/db#1", "shop/billing#2")
 Visited = tuple[Team, Played]
 

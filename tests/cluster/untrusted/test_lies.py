@@ -100,6 +100,7 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
         assert "/ecos link" in life.comments()[0]
 
 
+@pytest.mark.long
 async def test_forged_webhooks_that_wait_for_github_hold_up_no_command(tmp_path: Path) -> None:
     async with parties(tmp_path) as group:
         engine = group.service("d").engine
@@ -171,6 +172,7 @@ async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path)
         assert not group["executor"].state.links
 
 
+@pytest.mark.long
 async def test_a_cause_that_is_decided_during_the_check_gets_no_second_decision(
     tmp_path: Path,
 ) -> None:

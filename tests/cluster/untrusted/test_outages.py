@@ -56,6 +56,7 @@ async def test_a_cause_is_parked_after_a_day_whoever_was_the_primary(tmp_path: P
         assert "500" in str(group["executor"].state.waiting[cause].parked)
 
 
+@pytest.mark.long
 async def test_replicas_that_never_asked_github_agree_to_an_uninstall(tmp_path: Path) -> None:
     async with parties(tmp_path, RESTARTING) as group:
         for name in "bcd":
@@ -92,6 +93,7 @@ async def test_missed_webhooks_beyond_the_executors_list_are_read_and_checked(
         assert [len(one.attempts) for one in commands] == [1] * 8, "none was sent again"
 
 
+@pytest.mark.long
 async def test_replicas_get_tokens_of_an_installation_that_lacks_a_permission(
     tmp_path: Path,
 ) -> None:

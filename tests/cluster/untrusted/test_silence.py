@@ -47,6 +47,7 @@ async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
         assert group.service("b").engine.member.view > 0
 
 
+@pytest.mark.long
 async def test_an_executor_that_dies_after_a_write_does_not_repeat_it(tmp_path: Path) -> None:
     async with parties(tmp_path, replace(TIMES, sweep=0.05)) as group:
         quick = WriteTimeouts(Duration(0), Duration(0))

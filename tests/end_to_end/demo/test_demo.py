@@ -127,6 +127,7 @@ def test_agents_and_people_empty_a_plan() -> None:
         assert re.search(step, ended.stderr), ended.stderr
 
 
+@pytest.mark.long
 def test_without_crewai_the_template_drafts_and_it_is_told(tmp_path: Path) -> None:
     (tmp_path / "bin").mkdir()
     alone = f"import sys; sys.prefix = {str(tmp_path)!r}; from bot.cli.main import main; sys.exit(main())"

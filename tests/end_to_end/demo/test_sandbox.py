@@ -79,6 +79,7 @@ def test_it_says_which_webhook_was_not_accepted(tmp_path: Path) -> None:
         assert process.stderr.readline() == f"Webhook issues.opened: {nobody} did not answer\n"
 
 
+@pytest.mark.long
 def test_what_it_cannot_use_is_refused_with_advice(tmp_path: Path) -> None:
     (tmp_path / "theirs").mkdir()
     (tmp_path / "theirs" / "app.pem").write_text("the key of a real App")

@@ -233,6 +233,7 @@ def test_the_terminal_adopts_for_all_owners() -> None:
     assert harness.shown("WAZAA#29")[0].startswith("**Progress of [")
 
 
+@pytest.mark.long
 def test_a_crash_before_any_effect_does_not_keep_it_from_being_adopted() -> None:
     calm, effects = picture(adopted()), len(adopted().effects)
     before = len(installed().effects)

@@ -461,6 +461,7 @@ EFFECTS = len(talked(Course()).effects)
 EVERY = 1 if LONG else 10
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kept", [0.0, 1.0], ids=["lost", "committed all the same"])
 def test_a_crash_before_any_effect_changes_nothing_that_shows(kept: float) -> None:
     for nth in range(int(kept), EFFECTS, EVERY):

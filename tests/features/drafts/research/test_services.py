@@ -27,6 +27,7 @@ from tests.features.drafts.research.test_references import CITING
 pytestmark = pytest.mark.anyio
 
 
+@pytest.mark.long
 async def test_three_papers_within_the_rate_limits_and_then_from_the_cache() -> None:
     async with served() as it:
         made = await bibliography(CITING, "multi-agent-systems", it.library, Language.FRENCH)
