@@ -49,7 +49,7 @@ class ResultPoll:
         self._watches: dict[Target, _Watch] = {}
         self._refused: dict[tuple[RepoId, str], Instant] = {}
 
-    def asked(self) -> Iterator[Instant]:
+    def polled(self) -> Iterator[Instant]:
         """When each commit was last read."""
         return (watch.asked for watch in self._watches.values())
 

@@ -82,12 +82,11 @@ class Poller(FeatureWorker):
         return self._context.limits.polling
 
     def polled(self) -> tuple[Instant, Instant]:
-        """Since when the repositories and all their issues were listed, and since when all their other lists."""
+        """Since when the repositories and all their issues were listed, and since when all else was read."""
         polls = [served.poll for repo, served in self._served.items() if self._is_polled(repo)]
         issues = min((self._listed_at, *(poll.polled for poll in polls)))
-        return issues, min(
-            (issues, *(poll.others_polled for poll in polls), *self._results.asked())
-        )
+        others = *(poll.others_polled for poll in polls), *self._results.polled()
+        return issues, min((issues, *others))
 
     async def run(self) -> None:
         context = self._context
