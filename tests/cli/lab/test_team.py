@@ -68,7 +68,7 @@ def test_the_report_on_performance(visited: Visited, capfd: pytest.CaptureFixtur
     assert who("avoided") in ({"ada": 1}, {"ben": 1})
     assert (team["finished"], team["claims"]) == (8, 8 + len(HELD))
     assert team["members"] == ["@marie", "@paul", "@visitor", "ada", "ben", "cleo", "dex", "guest"]
-    assert workers["@visitor"]["unblocked"] < team["unblocked"] < workers["ada"]["unblocked"] <= 1
+    assert workers["@visitor"]["unblocked"] < team["unblocked"] < workers["ben"]["unblocked"] == 1
 
 
 @pytest.mark.parametrize(

@@ -116,6 +116,10 @@ async def test_from_nothing_to_a_roll_up(tmp_path: Path) -> None:
             assert "Not saved" in (await ecos(variables, "scan", "anna"))[1]
             token = (await ecos({}, "agent", "add", "ada", "--repositories", "api"))[1].strip()
             assert "(anna/api#3): agents need the label" in await ready_over_mcp(token)
+            await anna.post("/repos/anna/api/issues/3/labels", json={"labels": ["agent-ready"]})
+            while "need the label" in (answer := await ready_over_mcp(token)):
+                assert bot.process.returncode is None
+            assert "Endpoint" in answer
             assert (await ecos({}, "adopt"))[0] == 0
             await shown(anna, "/repos/anna/api/issues/1/sub_issues", "Endpoint", bot)
 
