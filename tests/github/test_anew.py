@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.github.writes.marker import roll_up_marker, signed
+from bot.github.writes.marker import kept_marker, signed
 from bot.github.writes.task import Postponed, Settled, Tries
 from bot.lab.sandbox import faults
 from bot.orchestrator.act.action_run import perform, settle
@@ -17,7 +17,7 @@ def stage() -> Stage:
 
 
 def test_it_is_deleted_and_written_anew_and_counts_as_no_twin(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, roll_up_marker(OTHER)))
+    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
 
     done = run(stage, perform(links(stage, comment=known, anew=True)))
 
@@ -28,7 +28,7 @@ def test_it_is_deleted_and_written_anew_and_counts_as_no_twin(stage: Stage) -> N
 
 
 def test_it_goes_even_if_it_says_the_right_thing_today(stage: Stage) -> None:
-    known = write(stage, signed(TEXT, roll_up_marker(TEXT)))
+    known = write(stage, signed(TEXT, kept_marker("links", TEXT)))
 
     done = run(stage, perform(links(stage, comment=known, anew=True)))
 
@@ -37,7 +37,7 @@ def test_it_goes_even_if_it_says_the_right_thing_today(stage: Stage) -> None:
 
 
 def test_one_whose_end_nobody_saw_is_found_and_kept(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, roll_up_marker(OTHER)))
+    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
     first = run(stage, perform(links(stage, comment=known, anew=True)))
     stage.now = Instant(stage.now + 1_000)
     tries = Tries(1, stage.now, stage.now, uncertain=True)
@@ -50,7 +50,7 @@ def test_one_whose_end_nobody_saw_is_found_and_kept(stage: Stage) -> None:
 
 
 def test_one_that_may_yet_land_is_waited_for(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, roll_up_marker(OTHER)))
+    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
     late = faults.Rule(faults.LateWrite(Duration(24_000)), "POST")
     stage.suffer(faults.FaultPlan((late,)))
     run(stage, perform(links(stage, comment=known, anew=True)))
@@ -64,7 +64,7 @@ def test_one_that_may_yet_land_is_waited_for(stage: Stage) -> None:
 
 
 def test_with_nothing_to_say_it_only_goes(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, roll_up_marker(OTHER)))
+    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
 
     run(stage, perform(links(stage, comment=known, anew=True, text=None)))
 
@@ -72,7 +72,7 @@ def test_with_nothing_to_say_it_only_goes(stage: Stage) -> None:
 
 
 def test_the_second_look_leaves_it_to_who_writes_it_anew(stage: Stage) -> None:
-    known = write(stage, signed(OTHER, roll_up_marker(OTHER)))
+    known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
 
     assert run(stage, settle(links(stage, comment=known, anew=True))) == Settled()
 

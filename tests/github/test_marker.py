@@ -3,10 +3,10 @@ from hypothesis import strategies as st
 
 from bot.github.writes.marker import (
     digest,
+    kept_marker,
     marker_of,
     marks_roll_up,
     reply_marker,
-    roll_up_marker,
     same_body,
     signed,
     text_of,
@@ -14,7 +14,8 @@ from bot.github.writes.marker import (
 from bot.record.action import ActionId, action_id
 
 MARKERS = st.one_of(
-    st.text().map(roll_up_marker), st.text().map(lambda cause: reply_marker(action_id(cause, 0)))
+    st.builds(kept_marker, st.sampled_from(["links", "run"]), st.text()),
+    st.text().map(lambda cause: reply_marker(action_id(cause, 0))),
 )
 
 
@@ -38,7 +39,7 @@ def test_a_body_without_a_marker_is_all_text() -> None:
 
 
 def test_the_two_markers_are_told_apart() -> None:
-    assert marks_roll_up(roll_up_marker("text"))
+    assert marks_roll_up(kept_marker("links", "text"))
     assert not marks_roll_up(reply_marker(ActionId("abc")))
 
 

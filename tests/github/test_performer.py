@@ -12,7 +12,7 @@ from bot.errors import BrokenInvariant
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.github.writes.label import Label
-from bot.github.writes.marker import reply_marker, roll_up_marker, signed
+from bot.github.writes.marker import kept_marker, reply_marker, signed
 from bot.github.writes.reaction import reaction
 from bot.github.writes.task import GivenUp, Performed, Postponed, Settled, Task, TimedOutcome, Tries
 from bot.lab.sandbox import faults
@@ -219,7 +219,7 @@ def test_a_twin_that_cannot_be_removed_now_is_removed_later(
 ) -> None:
     for _ in range(2):
         write(stage, signed(TEXT, reply_marker(ActionId("abc123"))))
-        write(stage, signed(TEXT, roll_up_marker(TEXT)))
+        write(stage, signed(TEXT, kept_marker("links", TEXT)))
     stage.suffer(faults.FaultPlan((faults.Rule(faults.Status(502), "DELETE", times=2),)))
 
     assert isinstance(run(stage, attempt(make(stage, tries=UNCERTAIN))), Postponed)
@@ -306,7 +306,7 @@ def test_a_comment_of_somebody_else_is_never_written_to(stage: Stage) -> None:
 
 
 def test_a_reply_of_ours_is_no_roll_up(stage: Stage) -> None:
-    run(stage, perform(reply(stage, text=f"quoted {roll_up_marker(TEXT)}")))
+    run(stage, perform(reply(stage, text=f"quoted {kept_marker('links', TEXT)}")))
     run(stage, perform(links(stage)))
 
     assert len(stage.comments()) == 2
@@ -393,7 +393,7 @@ def test_the_second_look_at_links_creates_nothing(stage: Stage) -> None:
 
 
 def test_a_rewrite_that_fails_is_tried_again(stage: Stage) -> None:
-    write(stage, signed(OTHER, roll_up_marker(OTHER)))
+    write(stage, signed(OTHER, kept_marker("links", OTHER)))
     stage.suffer(faults.FaultPlan((faults.Rule(faults.Status(502), "PATCH"),)))
 
     assert isinstance(run(stage, settle(links(stage))), Postponed)

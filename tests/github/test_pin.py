@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.rollup.pin import Pin, PinEnd, PinEnded
-from bot.github.writes.marker import roll_up_marker, signed
+from bot.github.writes.marker import kept_marker, signed
 from bot.github.writes.task import Performed, Postponed, Result, Task
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
@@ -149,8 +149,8 @@ def test_a_pin_that_must_wait_finds_its_comment_again(stage: Stage) -> None:
 
 def test_a_twin_that_goes_takes_no_pin_along(stage: Stage) -> None:
     """The pin was on the copy that goes."""
-    oldest = write(stage, signed(TEXT, roll_up_marker(TEXT)))
-    later = write(stage, signed(TEXT, roll_up_marker(TEXT)))
+    oldest = write(stage, signed(TEXT, kept_marker("links", TEXT)))
+    later = write(stage, signed(TEXT, kept_marker("links", TEXT)))
     stage.world.act(PinComment("anna", later), stage.now)
     stage.now = Instant(stage.now + 20_000)
 

@@ -8,7 +8,7 @@ from bot.features.rollup.comment import ROLL_UP
 from bot.github.port import Call, Outcome
 from bot.github.registration import INSTALLATIONS, ask
 from bot.github.standing import standing_call, stands
-from bot.github.writes.marker import roll_up_marker, signed
+from bot.github.writes.marker import kept_marker, signed
 from bot.github.writes.task import Performed
 from bot.lab.sandbox import acts, paging
 from bot.lab.sandbox.direct import Port
@@ -53,7 +53,7 @@ def test_a_roll_up_is_found_behind_the_first_page() -> None:
     stage = Stage()
     for nth in range(5):
         say(stage, f"before {nth}")
-    known = write(stage, signed("old", roll_up_marker("old")))
+    known = write(stage, signed("old", kept_marker("links", "old")))
 
     done = stage.do(stage.task(Refresh(stage.item, ROLL_UP), text="new")).result
 

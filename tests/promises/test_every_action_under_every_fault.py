@@ -25,11 +25,10 @@ from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.drafts.section import Plan
 from bot.features.folding.write import Minimize
 from bot.features.native.facts import Mirror
-from bot.features.rollup import comment as roll_up
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.pin import Pin, PinEnd
 from bot.github.port import Call
-from bot.github.writes import marker, reply
+from bot.github.writes import kept_comment, marker, reply
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
 from bot.github.writes.label import Label
 from bot.github.writes.marker import text_of
@@ -564,7 +563,7 @@ def test_without_the_second_look_that_late_call_leaves_a_twin(case: str) -> None
     assert stage.comments() == [TEXT, TEXT]
 
 
-@pytest.mark.parametrize(("case", "action"), [("a reply", reply), ("new links", roll_up)])
+@pytest.mark.parametrize(("case", "action"), [("a reply", reply), ("new links", kept_comment)])
 def test_without_the_lookup_a_lost_answer_leaves_a_twin(
     case: str, action: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:

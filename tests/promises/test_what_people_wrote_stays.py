@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
-from bot.features.rollup import comment as rolling
 from bot.github.port import Call
-from bot.github.writes.marker import reply_marker, roll_up_marker, signed
+from bot.github.writes import kept_comment
+from bot.github.writes.marker import kept_marker, reply_marker, signed
 from bot.github.writes.own_comments import find
 from bot.github.writes.task import GivenUp, Performed, Task, TimedOutcome
 from bot.lab.sandbox import acts
@@ -27,7 +27,9 @@ from tests.github.virtual import NAME, Stage
 from tests.promises.test_every_action_under_every_fault import CASES, LABEL, TROUBLES
 
 CLOSING = ("a finished issue", "an issue that a merge closes")
-FORGED = signed("Mine, whatever it looks like.", roll_up_marker("Mine, whatever it looks like."))
+FORGED = signed(
+    "Mine, whatever it looks like.", kept_marker("links", "Mine, whatever it looks like.")
+)
 QUOTED = signed("> quoted", reply_marker(ActionId("abc123")))
 
 
@@ -230,6 +232,6 @@ def test_it_shows_when_ecos_takes_a_forged_comment_for_its_own(
         return find(replace(task, me=anna), wanted, None)
 
     anna = Stage().world.store.logins["anna"]
-    monkeypatch.setattr(rolling, "find", by_marker_alone)
+    monkeypatch.setattr(kept_comment, "find", by_marker_alone)
     with pytest.raises(AssertionError, match="Call"):
         played("new links", "none", comments, at=-1)

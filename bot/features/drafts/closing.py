@@ -9,7 +9,7 @@ from dataclasses import replace
 from bot.features.drafts.texts import TEXTS
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Success, ask, failure
-from bot.github.writes.marker import digest, marks_roll_up, text_of
+from bot.github.writes.marker import digest, marks_kept, text_of
 from bot.github.writes.own_comments import Found, comment_path, find, read_comment
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
@@ -38,7 +38,7 @@ class ProposalClosed(Ended):
 
 async def close_proposal(task: Task) -> Result:
     """A list may not show a new proposal yet, so if there is none, the thread is checked again."""
-    found = await find(task, lambda mark: mark is not None and not marks_roll_up(mark), None)
+    found = await find(task, lambda mark: mark is not None and not marks_kept(mark), None)
     if not isinstance(found, Found):
         return failure(task, found)
     asking = [one.id for one in found.comments if _closed(task, one.body) != one.body]

@@ -1,12 +1,13 @@
 """What this feature adds to the tables of the core."""
 
 from bot.features.rollup import layout
-from bot.features.rollup.comment import ROLL_UP, roll_up, settle_roll_up
+from bot.features.rollup.comment import ROLL_UP, roll_up
 from bot.features.rollup.due import due
 from bot.features.rollup.events import EVENTS
 from bot.features.rollup.runs import FOLDS, NEEDS, observe
 from bot.features.rollup.texts import SENTENCES
 from bot.features.rollup.wanted import outdated, preview, rested, worded
+from bot.github.writes.kept_comment import settle_comment
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
@@ -25,7 +26,7 @@ ROLLUP = Feature(
             urgency=Urgency.KEPT,
             late_duplicate=Harm.TWIN,
             perform=roll_up,
-            settle=settle_roll_up,
+            settle=settle_comment,
             describe=lambda action, log: f"update the roll-up of {log.item(action.item)}",
             worded=worded,
             shown=lambda action, audience: (

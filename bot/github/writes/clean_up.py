@@ -7,7 +7,7 @@ if nobody has edited it: an edited one belongs to that person.
 from bot.errors import BrokenInvariant
 from bot.github.writes.classify import Denied, Later, Success, failure
 from bot.github.writes.issue_body import read_body, write_body
-from bot.github.writes.marker import marks_roll_up
+from bot.github.writes.marker import marks_kept
 from bot.github.writes.own_comments import Found, Removed, find, remove
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.record.action import CleanUp
@@ -40,11 +40,11 @@ async def settle_clean_up(task: Task) -> Settlement:
 
 
 async def _remove(task: Task) -> Removed | Denied | Later:
-    """Delete the comments that came with the issue; ``task.comment`` is the roll-up that was written here meanwhile."""
+    """Delete the comments that came with the issue; ``task.comment`` was written here meanwhile."""
     action = task.action
     if not isinstance(action, CleanUp):
         raise BrokenInvariant(f"{task.id} cleans nothing up")
-    found = await find(task, lambda mark: action.replies or marks_roll_up(mark), None)
+    found = await find(task, lambda mark: action.replies or marks_kept(mark), None)
     if not isinstance(found, Found):
         return found
     came = [one for one in found.comments if one.at <= action.until and one.id != task.comment]

@@ -1,7 +1,8 @@
 """The hidden last line by which ecos recognises its own comments.
 
-It reveals nothing: a reply contains the id of its action (a digest of what nobody can guess), a roll-up the digest of
-the text above it. It never contains an index of the log, which would show how much happens in private.
+It reveals nothing: a reply contains the id of its action (a digest of what nobody can guess), a comment that is kept
+up to date its aspect and the digest of the text above it. It never contains an index of the log, which would show how
+much happens in private.
 """
 
 import re
@@ -9,8 +10,7 @@ from hashlib import sha256
 
 from bot.record.action import ActionId
 
-_MARKER = re.compile(r"<!-- ecos:(?:reply [0-9a-f]+|links v1 [0-9a-f]+) -->")
-_LINKS = "<!-- ecos:links "
+_MARKER = re.compile(r"<!-- ecos:(?:reply [0-9a-f]+|(?:links|run) v1 [0-9a-f]+) -->")
 
 
 def digest(text: str) -> str:
@@ -22,8 +22,8 @@ def reply_marker(action: ActionId) -> str:
     return f"<!-- ecos:reply {action} -->"
 
 
-def roll_up_marker(text: str) -> str:
-    return f"{_LINKS}v1 {digest(text)} -->"
+def kept_marker(aspect: str, text: str) -> str:
+    return f"<!-- ecos:{aspect} v1 {digest(text)} -->"
 
 
 def signed(text: str, marker: str) -> str:
@@ -43,8 +43,14 @@ def text_of(body: str) -> str:
     return body if marker is None else body.rpartition(marker)[0].removesuffix("\n\n")
 
 
+def marks_kept(marker: str | None, *aspects: str) -> bool:
+    """Whether it marks a comment that is kept up to date: one of ``aspects``, or any if none is given."""
+    found = marker.split()[1].removeprefix("ecos:") if marker else "reply"
+    return found in aspects if aspects else found != "reply"
+
+
 def marks_roll_up(marker: str | None) -> bool:
-    return marker is not None and marker.startswith(_LINKS)
+    return marks_kept(marker, "links")
 
 
 def same_body(one: str, other: str) -> bool:

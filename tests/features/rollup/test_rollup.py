@@ -10,7 +10,7 @@ from bot.config.policy import policy_hash
 from bot.features.rollup import layout as rollup
 from bot.features.rollup.layout import roll_up
 from bot.features.rollup.texts import TEXTS
-from bot.github.writes.marker import marker_of, roll_up_marker, signed, text_of
+from bot.github.writes.marker import kept_marker, marker_of, signed, text_of
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
@@ -115,7 +115,7 @@ def test_two_thousand_children_fit_and_what_is_left_out_is_counted(
             play.link(child, Relation.DEPENDS_ON, play.item(1))
 
     text = play.shown()
-    assert len(signed(text, roll_up_marker(text))) <= LIMIT
+    assert len(signed(text, kept_marker("links", text))) <= LIMIT
     assert listed(text) == 2_000
 
 
@@ -294,8 +294,8 @@ def test_a_title_is_nothing_but_words(found: list[str]) -> None:
         play.link(play.item(number, title), Relation.DEPENDS_ON, play.item(99, title))
     text = play.shown()
 
-    assert marker_of(signed(text, roll_up_marker(text))) == roll_up_marker(text)
-    assert text_of(signed(text, roll_up_marker(text))) == text
+    assert marker_of(signed(text, kept_marker("links", text))) == kept_marker("links", text)
+    assert text_of(signed(text, kept_marker("links", text))) == text
     drawing = text.partition("```mermaid\n")[2].partition("\n```")[0].splitlines()
     assert sum(bool(_NODE.fullmatch(line)) for line in drawing) == len(found) + 1
     assert sum(bool(_EDGE.fullmatch(line)) for line in drawing) == len(found)
