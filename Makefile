@@ -219,7 +219,7 @@ $(FUZZ)/atheris/.installed: | $(BIN)/python
 reach: setup ## which lines and branches of the consensus core simulated groups reach by themselves
 	@$(BIN)/python -m tests.lab.simulation.reach 1 40 95 95
 
-clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed $(CLIENTS)/mcp/.installed ## install clients of GitHub, MCP and Yjs, and Mermaid, which some long tests use (needs npm)
+clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed $(CLIENTS)/mcp/.installed $(CLIENTS)/mini/.installed ## install clients of GitHub, MCP and Yjs, Mermaid and mini-swe-agent, which some long tests use (needs npm)
 
 # They run on Node 20 and later.
 $(CLIENTS)/.installed: Makefile | $(BIN)/python
@@ -241,6 +241,15 @@ $(CLIENTS)/mcp/.installed: Makefile | $(CLIENTS)/.installed
 	@node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)' || [ -z "$(CONDA)" ] || [ -d $(@D)/node ] || \
 	  $(CONDA_CREATE) nodejs=22 --prefix "$(abspath $(@D))/node" >/dev/null
 	@touch $@
+
+# A coding agent that others wrote, for ecos run.
+$(CLIENTS)/mini/.installed: Makefile | $(UV)
+	@echo 'Installing mini-swe-agent into $(@D)'
+	@$(BIN)/python -m venv --without-pip $(@D)
+	@$(UV) pip install --quiet --system-certs --python $(@D)/bin/python $(MINI) || \
+	  $(BIN)/python -m pip --python $(@D)/bin/python install --quiet $(MINI)
+	@touch $@
+MINI := mini-swe-agent==2.4.6 litellm==1.108.35
 
 # Probot: its newest release; it runs on Node 20.18 and from 22 on.
 bench-peers: setup redis ## install what the benchmarks compare ecos with (needs npm)

@@ -1,14 +1,29 @@
 """Where each system has its programs and a user's folders."""
 
 import os
+import re
 import shutil
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from bot.system.terminal import WINDOWS
 
 SYSTEM_VARIABLES = ("SYSTEMROOT", "WINDIR", "PATHEXT", "PROCESSOR_ARCHITECTURE") if WINDOWS else ()
 """What programs need of the environment to start, and to use the network."""
+USER_VARIABLES = (
+    *("PATH", "HOME", "LANG", "LC_ALL", "LC_CTYPE", "TZ"),
+    *(
+        (
+            *("USERNAME", "USERPROFILE", "HOMEDRIVE", "HOMEPATH", "APPDATA", "LOCALAPPDATA"),
+            *("TEMP", "TMP", "COMSPEC", "OS", "SYSTEMDRIVE", "NUMBER_OF_PROCESSORS"),
+            *("PROGRAMDATA", "PROGRAMFILES", "PROGRAMFILES(X86)", "PROGRAMW6432"),
+        )
+        if WINDOWS
+        else ("USER", "LOGNAME", "SHELL", "TMPDIR", "XDG_CONFIG_HOME", "XDG_DATA_HOME")
+    ),
+)
+"""What programs need to find the user's tools and settings."""
+_READ_BY_CMD = re.compile(r'[&|<>^%!"\r\n]')
 
 
 def find_program(name: str) -> str | None:
@@ -21,6 +36,21 @@ def find_program(name: str) -> str | None:
     return next((str(path) for path in paths if path.is_absolute() and shutil.which(path)), None)
 
 
+def find_command(name: str, folders: Sequence[str]) -> str | None:
+    """A program that the user named, by an absolute path or in absolute ``folders``. It may be a batch file."""
+    suffixes = (".exe", ".com", ".cmd", ".bat") if WINDOWS else ()
+    endings = ("",) if not WINDOWS or name.lower().endswith(suffixes) else suffixes
+    paths = (Path(one.strip('"'), name + end) for one in (*folders, "") for end in endings)
+    return next((str(path) for path in paths if path.is_absolute() and shutil.which(path)), None)
+
+
+def unsafe_argument(command: Sequence[str]) -> str | None:
+    """Windows gives a batch file to cmd.exe. This is an argument that it would not leave as it is."""
+    if not (WINDOWS and command[0].lower().endswith((".cmd", ".bat"))):
+        return None
+    return next(filter(_READ_BY_CMD.search, command), None)
+
+
 def interpreter_in(environment: Path) -> Path:
     """The Python of a virtual environment."""
     return environment / ("Scripts/python.exe" if WINDOWS else "bin/python")
@@ -29,10 +59,17 @@ def interpreter_in(environment: Path) -> Path:
 def state_folder(environment: Mapping[str, str]) -> Path:
     """For what programs remember for this user. Raises OSError."""
     variable, below = ("LOCALAPPDATA", "") if WINDOWS else ("HOME", ".local/state")
-    folders = (
-        Path(environment.get("XDG_STATE_HOME", "")),
-        Path(environment.get(variable, ""), below),
-    )
+    return _users_folder(environment, "XDG_STATE_HOME", variable, below)
+
+
+def config_folder(environment: Mapping[str, str]) -> Path:
+    """For this user's settings. Raises OSError."""
+    variable, below = ("APPDATA", "") if WINDOWS else ("HOME", ".config")
+    return _users_folder(environment, "XDG_CONFIG_HOME", variable, below)
+
+
+def _users_folder(environment: Mapping[str, str], first: str, variable: str, below: str) -> Path:
+    folders = Path(environment.get(first, "")), Path(environment.get(variable, ""), below)
     for folder in folders:
         if folder.is_absolute():
             return folder

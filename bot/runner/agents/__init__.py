@@ -1,0 +1,1 @@
+"""The agents that the runner starts: ``profiles`` say how, ``launch`` makes the command, ``supervise`` runs it."""

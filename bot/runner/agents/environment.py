@@ -1,0 +1,71 @@
+"""The variables that an agent, a set-up command and a test command get: a short list, and no GitHub credential."""
+
+import os
+import re
+import sysconfig
+from collections.abc import Iterable, Mapping
+
+from bot.errors import Misconfigured
+from bot.system.places import SYSTEM_VARIABLES, USER_VARIABLES
+
+_CERTIFICATES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE")
+_PROXIES = ("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy")
+_NAME = re.compile(
+    r"(?:\w+_)?(?:GH|GITHUB)_(?:\w+_)?(?:TOKEN|PAT|KEY|PASSWORD|SECRET)|ECOS_\w+|SSH_AUTH_SOCK|(?:GIT|SSH)_ASKPASS",
+    re.IGNORECASE,
+)
+_TOKEN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
+_SECRET = re.compile("KEY|TOKEN|SECRET|PASSWORD", re.IGNORECASE)
+_SHORTEST_SECRET = 8
+_GIT_SETTINGS = ("credential.helper", "core.askPass", "http.extraHeader")
+"""An empty value removes those of the user's configuration."""
+FIXED = {
+    "TERM": "dumb",
+    "NO_COLOR": "1",
+    "PYTHONUNBUFFERED": "1",  # output is the sign of life
+    "PYTHONIOENCODING": "utf-8",
+    "NoDefaultCurrentDirectoryInExePath": "1",  # for batch files, which would run a repository's node.exe
+    "GIT_TERMINAL_PROMPT": "0",
+    "GIT_SSH_COMMAND": "false",
+    "GIT_EDITOR": "true",
+    "GIT_CONFIG_COUNT": str(len(_GIT_SETTINGS)),
+    **{f"GIT_CONFIG_KEY_{nth}": key for nth, key in enumerate(_GIT_SETTINGS)},
+    **{f"GIT_CONFIG_VALUE_{nth}": "" for nth in range(len(_GIT_SETTINGS))},
+}
+
+
+def is_credential(name: str, value: str) -> bool:
+    """Whether the variable gives access to GitHub or ecos."""
+    return bool(_NAME.fullmatch(name) or _TOKEN.search(value))
+
+
+def of_machine(given: Mapping[str, str]) -> dict[str, str]:
+    """What every program needs. The PATH has no relative folder, and leads to ``ecos``."""
+    names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *_CERTIFICATES)
+    kept = {name: given[name] for name in names if name in given}
+    proxies = {name: text for name, text in given.items() if name in _PROXIES and "@" not in text}
+    folders = [*given.get("PATH", os.defpath).split(os.pathsep), sysconfig.get_path("scripts")]
+    absolute = [one for one in dict.fromkeys(folders) if os.path.isabs(one.strip('"'))]  # noqa: PTH117
+    return kept | proxies | {"PATH": os.pathsep.join(absolute)}
+
+
+def listed(names: Iterable[str], given: Mapping[str, str]) -> dict[str, str]:
+    """Those of ``names`` that are set. Raises Misconfigured if one has a credential under another name."""
+    own = secrets_in({name: text for name, text in given.items() if _NAME.fullmatch(name)})
+    kept = {name: given[name] for name in names if name in given}
+    for name, text in kept.items():
+        if is_credential(name, text) or any(secret in text for secret in own):
+            raise Misconfigured(
+                f"{name} holds a credential for GitHub or ecos, which no agent gets: unset it, or remove it "
+                "from the profile's variables"
+            )
+    return kept
+
+
+def secrets_in(variables: Mapping[str, str]) -> list[str]:
+    """The values that no log may show."""
+    return [
+        text
+        for name, text in variables.items()
+        if _SECRET.search(name) and len(text) >= _SHORTEST_SECRET and name not in FIXED
+    ]

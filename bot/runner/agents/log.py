@@ -1,0 +1,62 @@
+"""The output of an issue's programs, in a file of limited size that is safe to print."""
+
+import re
+from collections import deque
+from collections.abc import Iterable
+from pathlib import Path
+
+from bot.system.files import replace_file
+from bot.system.private_files import make_private, make_private_folder
+
+HALF = 5_000_000
+"""Bytes after which the file becomes ``NAME.1``, and the one before that is dropped."""
+LONGEST_LINE = 20_000
+TAIL = 6_000
+"""Characters from the end that are kept for the next prompt."""
+_ESCAPE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))")
+_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
+
+
+def printable(text: str) -> str:
+    """Without what a terminal would obey."""
+    return _CONTROL.sub("", _ESCAPE.sub("", text).replace("\r\n", "\n").replace("\r", "\n"))
+
+
+class Log:
+    """Each method may raise OSError."""
+
+    def __init__(self, path: Path, secrets: Iterable[str] = ()) -> None:
+        make_private_folder(path.parent)
+        make_private(path)
+        self._path, self._secrets = path, sorted(secrets, key=len, reverse=True)
+        self._file = path.open("ab")
+        self._tail = deque[str](maxlen=200)
+
+    @property
+    def tail(self) -> str:
+        return "\n".join(self._tail)[-TAIL:]
+
+    def add(self, text: str) -> str:
+        """Append lines, and return the last one that is not empty."""
+        text = printable(text)
+        for secret in self._secrets:
+            text = text.replace(secret, "***")
+        lines = [line[:LONGEST_LINE] for line in text.rstrip("\n").split("\n")]
+        self._tail += lines
+        self._file.write("".join(f"{line}\n" for line in lines).encode())
+        self._file.flush()
+        if self._file.tell() > HALF:
+            self._rotate()
+        return next(filter(None, map(str.strip, reversed(lines))), "")
+
+    def _rotate(self) -> None:
+        self._file.close()
+        try:
+            replace_file(self._path, self._path.with_name(f"{self._path.name}.1"))
+        except PermissionError:  # on Windows, somebody is reading it
+            self._path.write_bytes(b"")
+        make_private(self._path)
+        self._file = self._path.open("ab")
+
+    def close(self) -> None:
+        self._file.close()

@@ -1,0 +1,194 @@
+"""Reads what an agent reports about itself: cost, and why it failed.
+
+Only its own error counts, never what its tools printed: a test about quotas must not pause the profile.
+"""
+
+import json
+import math
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Literal
+
+Kind = Literal["exited", "crashed", "silent", "limit", "sign-in", "quota"]
+LONGEST_EVENT = 16_000_000
+"""Bytes of one line of JSON, or of a report."""
+_QUOTA = re.compile(
+    r"usage limit|(?:hit|reached) your (?:\w+ )?limit|(?:hour|weekly) limit reached|credit balance is too low"
+    r"|insufficient[ _](?:quota|credits)|exceeded your (?:current )?quota|quota (?:exceeded|exhausted)"
+    r"|rate[ _]?limit(?:[ _]?error|[ _]exceeded| reached)|resource_exhausted|quotaerror|too many requests"
+    r"|\b(?:status|error):? 429\b",
+    re.IGNORECASE,
+)
+_SIGN_IN = re.compile(
+    r"not (?:logged|signed) in|please (?:run /login|log ?in|sign in|set an auth method)|(?:log|sign) in again"
+    r"|(?:invalid|incorrect|missing)[ _](?:x-)?api[ _-]key|api key not valid|401 unauthorized"
+    r"|authentication[ _]?(?:error|failed|required)|no authentication information|token has expired",
+    re.IGNORECASE,
+)
+_SHOWN = {
+    *("text", "content", "title", "command", "file_path"),
+    *("output", "aggregated_output", "message", "result"),
+}
+"""The keys of events whose values a person wants to read."""
+
+
+def cause_in(error: str) -> Kind | None:
+    return "quota" if _QUOTA.search(error) else "sign-in" if _SIGN_IN.search(error) else None
+
+
+def event_in(line: str | bytes) -> dict[str, Any] | None:
+    with suppress(ValueError, RecursionError):
+        if isinstance(event := json.loads(line), dict):
+            return event
+    return None
+
+
+def at(value: Any, *keys: str) -> Any:
+    for key in keys:
+        value = value.get(key) if isinstance(value, dict) else None
+    return value
+
+
+def _texts(value: Any, key: str = "", depth: int = 8) -> Iterator[str]:
+    if isinstance(value, str) and key in _SHOWN:
+        yield value
+    elif isinstance(value, dict | list) and depth:
+        for name, one in value.items() if isinstance(value, dict) else ((key, v) for v in value):
+            yield from _texts(one, name, depth - 1)
+
+
+@dataclass
+class Reader:
+    """For plain text, which reports nothing. ``end``: how the agent said that it ended."""
+
+    files: Path
+    dollars: float | None = None
+    end: Kind | None = None
+    has_events: bool = False
+    _words: str = ""
+
+    def line(self, line: str) -> str | None:
+        """Take a line of standard output, and return what the log gets."""
+        return line
+
+    def poll(self) -> None:
+        """Look at the files that the agent writes."""
+
+    def rest(self) -> str:
+        """Words that were held back, since their line was not complete."""
+        words, self._words = self._words, ""
+        return words
+
+    def _spent(self, dollars: object) -> None:
+        with suppress(OverflowError):
+            if isinstance(dollars, int | float) and math.isfinite(dollars) and dollars >= 0:
+                self.dollars = max(self.dollars or 0.0, float(dollars))
+
+
+class Events(Reader):
+    """For lines of JSON."""
+
+    def line(self, line: str) -> str | None:
+        if (event := event_in(line)) is None:
+            return line
+        self.has_events = True
+        self._take(event)
+        words = "\n".join(_texts(event))
+        if not self._is_part(event):
+            return "\n".join(filter(None, (self.rest(), words))) or None
+        whole, _, self._words = (self._words + words).rpartition("\n")
+        return whole or (self.rest() if len(self._words) > 2_000 else None)
+
+    def _take(self, event: dict[str, Any]) -> None:
+        raise NotImplementedError
+
+    def _is_part(self, event: dict[str, Any]) -> bool:
+        """Whether its text is a piece of a longer one."""
+        return event.get("delta") is True
+
+
+class _Claude(Events):
+    _cause: Kind | None = None
+
+    def _take(self, event: dict[str, Any]) -> None:
+        if event.get("type") == "assistant":
+            causes: dict[str, Kind] = {
+                "authentication_failed": "sign-in",
+                "billing_error": "quota",
+                "rate_limit": "quota",
+            }
+            self._cause = causes.get(str(event.get("error")))
+        elif event.get("type") == "result":
+            self._spent(event.get("total_cost_usd"))
+            if str(event.get("subtype")).startswith("error_max_"):
+                self.end = "limit"
+            elif event.get("is_error"):
+                error = f"{event.get('result')} {event.get('errors')}"
+                self.end = self._cause or cause_in(error) or "crashed"
+            else:
+                self.end = "exited"
+
+
+class _Codex(Events):
+    def _take(self, event: dict[str, Any]) -> None:
+        if event.get("type") == "turn.completed":
+            self.end = "exited"
+        elif event.get("type") == "turn.failed":
+            self.end = cause_in(str(event.get("error"))) or "crashed"
+
+
+class _Gemini(Events):
+    def _take(self, event: dict[str, Any]) -> None:
+        if event.get("type") == "result":
+            failed = event.get("status") == "error"
+            self.end = (cause_in(str(event.get("error"))) or "crashed") if failed else "exited"
+
+
+class Updates(Events):
+    """For the messages of ACP. ``acp_session.py`` sets the end."""
+
+    def _take(self, event: dict[str, Any]) -> None:
+        cost = at(event, "params", "update", "cost")
+        if at(cost, "currency") == "USD":
+            self._spent(at(cost, "amount"))
+
+    def _is_part(self, event: dict[str, Any]) -> bool:
+        return str(at(event, "params", "update", "sessionUpdate")).endswith("_chunk")
+
+
+class _Mini(Reader):
+    """mini-swe-agent writes its report again after each step."""
+
+    _seen: object = None
+
+    def poll(self) -> None:
+        path, report = self.files / "mini.json", None
+        with suppress(OSError):  # not written yet
+            status = path.stat()
+            seen = status.st_mtime_ns, status.st_size
+            if path.is_file() and status.st_size <= LONGEST_EVENT and seen != self._seen:
+                self._seen, report = seen, event_in(path.read_bytes())
+        self._spent(at(report, "info", "model_stats", "instance_cost"))
+        self.has_events |= report is not None
+        if ended := str(at(report, "info", "exit_status") or ""):
+            known: dict[str, Kind] = {
+                "Submitted": "exited",
+                "LimitsExceeded": "limit",
+                "TimeExceeded": "limit",
+            }
+            messages = at(report, "messages")
+            last = messages[-1] if isinstance(messages, list) and messages else None
+            error = f"{ended} {at(last, 'extra', 'exception_str')}"
+            self.end = known.get(ended) or cause_in(error) or "crashed"
+
+
+READERS: dict[str, type[Reader]] = {
+    "text": Reader,
+    "claude": _Claude,
+    "codex": _Codex,
+    "gemini": _Gemini,
+    "mini": _Mini,
+}

@@ -1,0 +1,310 @@
+"""Reads profiles: the shipped ones, and those in the user's file. A checkout is never searched for one."""
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from difflib import get_close_matches
+from pathlib import Path
+from typing import Any
+
+from bot.config.document import Entry, Mistake, Mistakes, read_document
+from bot.config.profiles import profile_in
+from bot.config.values import quoted
+from bot.errors import Misconfigured
+from bot.record.policy import AGENT_NAME
+from bot.runner.agents.environment import is_credential
+from bot.runner.agents.output import READERS
+from bot.system.places import config_folder
+
+Command = tuple[str, ...]
+PLACEHOLDERS = (
+    *("prompt_file", "workspace", "clone", "files"),
+    *("profiles", "dollars", "id", "variable"),
+)
+PLACEHOLDER = re.compile(r"(?<!\$)\{(\w+)\}")
+LIMITS = (
+    *("slots", "attempts", "minutes", "dollars"),
+    *("daily_attempts", "daily_minutes", "daily_dollars"),
+    *("slots_per_repository", "open_pull_requests"),
+)
+MOST_SLOTS = 50
+_SHIPPED = Path(__file__).absolute().with_name("shipped.yml")
+_TEXTS = ("prompt", "task", "issue", "title", "body")
+_UNITS = {"s": 1, "m": 60, "h": 3600}
+_LONGEST = 24 * 3600
+
+
+@dataclass(frozen=True)
+class Steps:
+    """The commands for one repository. ``None``: those of the profile."""
+
+    setup: tuple[Command, ...] | None = None
+    test: tuple[Command, ...] | None = None
+
+
+@dataclass(frozen=True)
+class Shared:
+    """What bubblewrap shows of the user's files, beside the workspace."""
+
+    read: tuple[str, ...] = ()
+    write: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Profile:
+    """docs/profiles.md explains the fields. ``folder`` has the file that it is from; times are in seconds."""
+
+    name: str
+    command: Command = ()
+    arguments: Command = ()
+    acp: bool = False
+    output: str = "text"
+    setup: tuple[Command, ...] = ()
+    test: tuple[Command, ...] = ()
+    repositories: Mapping[str, Steps] = field(default_factory=dict)
+    skills: tuple[tuple[str, int], ...] = ()
+    limits: Mapping[str, float] = field(default_factory=dict)
+    silence: float = 600
+    timeout: float = 1800
+    variables: tuple[str, ...] = ()
+    environment: Mapping[str, str] = field(default_factory=dict)
+    bubblewrap: Shared | None = None
+    wrapper: Command = ()
+    cleanup: Command = ()
+    folder: Path = _SHIPPED.parent
+
+    @property
+    def wrapped(self) -> bool:
+        return bool(self.wrapper or self.bubblewrap)
+
+    def setup_for(self, repository: str) -> tuple[Command, ...]:
+        own = self.repositories.get(repository.casefold(), Steps()).setup
+        return self.setup if own is None else own
+
+    def test_for(self, repository: str) -> tuple[Command, ...]:
+        own = self.repositories.get(repository.casefold(), Steps()).test
+        return self.test if own is None else own
+
+
+def users_file(environment: Mapping[str, str]) -> Path | None:
+    """It need not exist. ``None`` without a home folder."""
+    try:
+        folder = config_folder(environment) / "ecos"
+    except OSError:
+        return None
+    names = folder / "profiles.yml", folder / "profiles.yaml"
+    return next(filter(Path.exists, names), names[0])
+
+
+def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, Profile]:
+    """The shipped ones, and those of ``file``, or else of the user's file. Raises Misconfigured."""
+    profiles = _read(_SHIPPED, {})
+    if file is None and (usual := users_file(environment)) and usual.exists():
+        file = usual
+    return profiles if file is None else _read(file, profiles)
+
+
+def own_profiles(environment: Mapping[str, str]) -> list[str]:
+    """The names in the user's file. Raises Misconfigured."""
+    profiles = load_profiles(None, environment).values()
+    return [profile.name for profile in profiles if profile.folder != _SHIPPED.parent]
+
+
+def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> Profile:
+    """Raises Misconfigured."""
+    profiles = load_profiles(file, environment)
+    if name not in profiles:
+        where = file or users_file(environment) or "a file that you name with --profiles"
+        raise Misconfigured(
+            f"there is no profile {quoted(name)}: take one of {', '.join(sorted(profiles))}, or add it to {where}"
+        )
+    return profiles[name]
+
+
+def _read(file: Path, shipped: Mapping[str, Profile]) -> dict[str, Profile]:
+    profiles, mistakes = dict(shipped), list[Mistake]()
+    for name, entry in read_document(file).named("claude: {test: [pytest, -q]}"):
+        with _collected(mistakes):
+            profile = _profile(name, entry, profiles, mistakes)
+            profiles[name] = replace(profile, folder=file.absolute().parent)
+    if mistakes:
+        raise Mistakes(mistakes)
+    return profiles
+
+
+@contextmanager
+def _collected(mistakes: list[Mistake]) -> Iterator[None]:
+    try:
+        yield
+    except Mistake as mistake:
+        mistakes.append(mistake)
+
+
+def _profile(
+    name: str, entry: Entry, earlier: Mapping[str, Profile], mistakes: list[Mistake]
+) -> Profile:
+    if name in _KEYS and not isinstance(entry.value, dict):
+        raise entry.misplaced("put this below a profile's name, such as claude:, and indent it")
+    if not AGENT_NAME.fullmatch(name):
+        raise entry.misplaced(
+            "a profile's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
+            "and is neither terminal nor stop: choose another"
+        )
+    row, before = dict(entry.named("{command: [my-agent, --yes]}")), len(mistakes)
+    parent = row.pop("extends").one_of(earlier) if "extends" in row else name
+    profile = replace(earlier.get(parent, Profile(name)), name=name)
+    for key, value in row.items():
+        with _collected(mistakes):
+            new = _KEYS[_known(key, value, (*_KEYS, "extends"))](value)
+            if key == "variables":
+                new = (*profile.variables, *new)
+            elif isinstance(new, dict):
+                new = {**getattr(profile, key), **new}
+            profile = replace(profile, **{key: new})
+    if not profile.command and len(mistakes) == before:
+        raise entry.misplaced(
+            "say what to start, such as command: [my-agent, --yes], or extends: claude"
+        )
+    if profile.wrapper and profile.bubblewrap:
+        raise entry.misplaced("a profile has either wrapper or bubblewrap: remove one")
+    return profile
+
+
+def _known(key: str, entry: Entry, known: tuple[str, ...]) -> str:
+    if key not in known:
+        near = get_close_matches(key.lower(), known, 1)
+        hint = f"did you mean {near[0]}?" if near else f"known are {', '.join(known)}"
+        raise entry.misplaced(f"unknown key; {hint}")
+    return key
+
+
+def _argument(entry: Entry) -> str:
+    text = entry.value
+    if isinstance(text, dict) and [*text.values()] == [None]:
+        text = f"{{{next(iter(text))}}}"  # a placeholder without quotes
+    elif not isinstance(text, str) or "\0" in text:
+        raise entry.mistake("an argument is a text without NUL: quote it")
+    elif text and getattr(entry.node, "style", "") is None:
+        text = entry.text()
+    for name in PLACEHOLDER.findall(text):
+        if name in _TEXTS:
+            raise entry.mistake(
+                f"no text of an issue goes into a command: remove {{{name}}}, and read the prompt from "
+                "standard input or {prompt_file}"
+            )
+        if name not in PLACEHOLDERS and (near := get_close_matches(name, PLACEHOLDERS, 1, 0.85)):
+            raise entry.mistake(f"{{{name}}} is no placeholder; did you mean {{{near[0]}}}?")
+    return str(text)
+
+
+def _arguments(entry: Entry) -> Command:
+    if isinstance(entry.value, str) and entry.value:
+        raise entry.mistake(
+            'ecos uses no shell: write a list with one item for each argument, such as [pytest, -k, "not slow"]'
+        )
+    return tuple(map(_argument, entry.rows("[pytest, -q]")))
+
+
+def _own_command(entry: Entry) -> Command:
+    command = _arguments(entry)
+    if command and is_relative(command[0]):
+        raise entry.mistake(
+            f"{quoted(command[0])} would be a file of the repository: write a whole path, or begin it with "
+            "{profiles}/ for the folder of this file"
+        )
+    return command
+
+
+def is_relative(program: str) -> bool:
+    """Whether it is a path below the current folder."""
+    rooted = program.startswith(("{", "~", "/", "\\")) or program[1:2] == ":"
+    return not rooted and any(separator in program for separator in "/\\")
+
+
+def _commands(entry: Entry) -> tuple[Command, ...]:
+    """One command, or a list of them."""
+    several = isinstance(entry.value, list) and any(isinstance(one, list) for one in entry.value)
+    return tuple(filter(None, map(_arguments, entry.rows("") if several else (entry,))))
+
+
+def _repositories(entry: Entry) -> dict[str, Steps]:
+    found = {}
+    for name, steps in entry.named("acme/web: {test: [npm, test]}"):
+        if not re.fullmatch(r"[\w-]+/[\w.-]+", name) or name.casefold() in found:
+            raise steps.misplaced("name each repository once, with its owner, such as acme/web")
+        row = steps.named("{test: [npm, test]}")
+        found[name.casefold()] = Steps(
+            **{_known(key, one, ("setup", "test")): _commands(one) for key, one in row}
+        )
+    return found
+
+
+def _limits(entry: Entry) -> dict[str, float]:
+    found = {}
+    for key, value in entry.named("{attempts: 3, dollars: 5}"):
+        money, written = "dollars" in _known(key, value, LIMITS), str(value.value)
+        form = r"[0-9]{1,6}(\.[0-9]{1,2})?" if money else "[0-9]{1,6}"
+        if not re.fullmatch(form, written) or not float(written):
+            such_as = "5 or 2.50" if money else "3"
+            raise value.mistake(f"write a number above 0, such as {such_as}, or remove the line")
+        if key == "slots" and int(written) > MOST_SLOTS:
+            raise value.mistake(f"a runner has at most {MOST_SLOTS} slots")
+        found[key] = float(written) if money else int(written)
+    return found
+
+
+def _seconds(entry: Entry) -> float:
+    found = re.fullmatch(r"([0-9]{1,6}(?:\.[0-9]+)?) ?(s|m|min|h)", str(entry.value).lower())
+    seconds = float(found[1]) * _UNITS[found[2][0]] if found else 0
+    if not 0 < seconds <= _LONGEST:
+        raise entry.mistake("write a time such as 30s, 10m or 2h, at most 24h")
+    return seconds
+
+
+def _variable(name: str, entry: Entry, value: str = "") -> str:
+    if not re.fullmatch(r"[A-Za-z_][\w()]*", name, re.ASCII):
+        raise entry.misplaced("write only the variable's name, such as OPENAI_API_KEY")
+    if is_credential(name, value):
+        raise entry.misplaced(f"an agent gets no credential for GitHub or ecos: remove {name}")
+    return name
+
+
+def _environment(entry: Entry) -> dict[str, str]:
+    values = ((name, one, _argument(one)) for name, one in entry.named("{CI: 'true'}"))
+    return {_variable(name, one, value): value for name, one, value in values}
+
+
+def _bubblewrap(entry: Entry) -> Shared | None:
+    if isinstance(entry.value, str):
+        return Shared() if entry.flag() else None
+    shared = {}
+    for key, paths in entry.named("{read: [~/.local/bin], write: [~/.claude]}"):
+        shared[_known(key, paths, ("read", "write"))] = tuple(map(_path, paths.rows("[~/.npm]")))
+    return Shared(**shared)
+
+
+def _path(entry: Entry) -> str:
+    if not (path := _argument(entry)).startswith(("/", "~/", "{")):
+        raise entry.mistake("write a whole path, or one that begins with ~/")
+    return path
+
+
+_KEYS: dict[str, Callable[[Entry], Any]] = {
+    "command": _own_command,
+    "arguments": _arguments,
+    "acp": Entry.flag,
+    "output": lambda entry: entry.one_of(READERS),
+    "setup": _commands,
+    "test": _commands,
+    "repositories": _repositories,
+    "skills": lambda entry: profile_in("", {"skills": entry}).skills,
+    "limits": _limits,
+    "silence": _seconds,
+    "timeout": _seconds,
+    "variables": lambda entry: [_variable(one.text(), one) for one in entry.rows("[NPM_TOKEN]")],
+    "environment": _environment,
+    "bubblewrap": _bubblewrap,
+    "wrapper": _own_command,
+    "cleanup": _own_command,
+}

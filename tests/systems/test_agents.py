@@ -1,0 +1,137 @@
+"""How agents are started and ended, on every system. ``tests/runner/agents/`` has the rest."""
+
+import asyncio
+import json
+import os
+import socket
+import subprocess
+import sys
+from collections.abc import Coroutine
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, TypeVar
+
+import pytest
+
+from bot.runner.agents.launch import CannotStart, Job
+from bot.runner.agents.profiles import Profile, load_profile
+from bot.runner.agents.supervise import Progress, run_agent
+from bot.system.event_loop import new_event_loop
+from bot.system.terminal import WINDOWS
+
+Result = TypeVar("Result")
+PROMPT = "Zoé's 計画 & $(x) %PATH%\n" * 10_000
+DAEMON = "import socket, sys, time; line = socket.create_connection(('127.0.0.1', sys.argv[1])); time.sleep(3600)"
+STARTS_A_DAEMON = f"""
+import os, subprocess, sys, time
+apart = dict(creationflags=subprocess.DETACHED_PROCESS) if os.name == "nt" else dict(start_new_session=True, env={{}})
+subprocess.Popen([sys.executable, "-c", {DAEMON!r}, sys.argv[1]], **apart)
+while not os.path.exists("enough"):
+    time.sleep(0.05)
+"""
+RUNNER = """
+import asyncio, sys
+from bot.system.process_tree import ProcessTree
+async def main():
+    await (await ProcessTree(sys.argv[1:], mark="test-of-a-killed-runner").start()).wait()
+asyncio.run(main())
+"""
+SPEAKS_ACP = """
+import json, sys
+for line in sys.stdin.buffer:
+    asked = json.loads(line)
+    result = dict(protocolVersion=1, sessionId="s", stopReason="end_turn")
+    print(json.dumps(dict(jsonrpc="2.0", id=asked["id"], result=result)))
+"""
+
+
+def run(work: Coroutine[Any, Any, Result]) -> Result:
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        return runner.run(work)
+
+
+def job_of(folder: Path, *command: str, acp: bool = False, **environment: str) -> Job:
+    (workspace := folder / "Zoé's work").mkdir(exist_ok=True)
+    places = workspace, folder / "clone", folder / "own", folder / "log"
+    return Job(Profile("a", command, acp=acp), "acme/api", *places, os.environ | environment)
+
+
+def wait_until_closed(line: socket.socket) -> None:
+    with line, suppress(ConnectionResetError):
+        assert line.recv(1) == b""
+
+
+def test_an_agent_gets_the_prompt_and_its_arguments_as_they_are(tmp_path: Path) -> None:
+    script = "import json, sys; open('seen', 'w').write(json.dumps([sys.stdin.buffer.read().decode(), sys.argv[1:]]))"
+    words = ["a b", '"', "&", "%PATH%", "$HOME", "", "end\\"]
+    job = job_of(tmp_path, sys.executable, "-c", script, *words, "{workspace}")
+
+    assert run(run_agent(job, PROMPT, Progress())).kind == "exited"
+
+    seen = json.loads((job.workspace / "seen").read_bytes())
+    assert seen == [PROMPT, [*words, str(job.workspace)]]
+
+
+@pytest.mark.parametrize("how", ["stopped", "exits"])
+def test_a_daemon_ends_with_its_agent(tmp_path: Path, how: str) -> None:
+    async def connection(server: socket.socket) -> socket.socket:
+        job = job_of(tmp_path, sys.executable, "-c", STARTS_A_DAEMON, str(server.getsockname()[1]))
+        task = asyncio.create_task(run_agent(job, "", Progress()))
+        line, _ = await asyncio.to_thread(server.accept)
+        if how == "stopped":
+            task.cancel()
+        else:
+            (job.workspace / "enough").touch()
+        with suppress(asyncio.CancelledError):
+            assert (await task).kind == "exited"
+        return line
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        wait_until_closed(run(connection(server)))
+
+
+def test_a_daemon_ends_with_a_killed_runner(tmp_path: Path) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        agent = sys.executable, "-c", STARTS_A_DAEMON, str(server.getsockname()[1])
+        command = sys.executable, "-c", RUNNER, *agent
+        with subprocess.Popen(command, cwd=tmp_path, stdin=subprocess.DEVNULL) as runner:
+            line, _ = server.accept()
+            runner.kill()
+        wait_until_closed(line)
+
+
+@pytest.mark.long
+def test_a_turn_over_acp_ends_the_agent(tmp_path: Path) -> None:
+    job = job_of(tmp_path, sys.executable, "-c", SPEAKS_ACP, acp=True)
+
+    assert run(run_agent(job, PROMPT, Progress())).kind == "exited"
+
+
+def test_a_script_on_the_path_is_found_and_one_in_the_workspace_is_not(tmp_path: Path) -> None:
+    """On Windows, npm installs each program as a batch file."""
+    (tools := tmp_path / "my tools").mkdir()
+    job = job_of(tmp_path, "agent", "two words", PATH=os.pathsep.join((".", str(tools))))
+    for folder, word in ((tools, "installed"), (job.workspace, "planted")):
+        script = folder / ("agent.cmd" if WINDOWS else "agent")
+        text = f"@echo {word} %~1" if WINDOWS else f"#!/bin/sh\necho {word} $1"
+        script.write_text(f"{text}\n", "utf-8")
+        script.chmod(0o755)
+
+    assert run(run_agent(job, "", Progress())).output.endswith("\ninstalled two words")
+
+
+def test_no_argument_is_left_to_cmd_exe(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("bot.system.places.WINDOWS", True)
+    (tmp_path / "agent.cmd").touch(0o755)
+
+    with pytest.raises(CannotStart, match="is a batch file"):
+        job_of(tmp_path, "agent", "a&b", PATH=str(tmp_path)).check()
+
+
+def test_profiles_are_in_the_users_configuration_folder(tmp_path: Path) -> None:
+    (folder := tmp_path / ("ecos" if WINDOWS else ".config/ecos")).mkdir(parents=True)
+    (folder / "profiles.yml").write_text(r"claude: {test: [C:\tools\test.exe]}", "utf-16")
+
+    profile = load_profile("claude", None, {"APPDATA" if WINDOWS else "HOME": str(tmp_path)})
+
+    assert (profile.command[0], profile.test) == ("claude", ((r"C:\tools\test.exe",),))
