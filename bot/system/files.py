@@ -4,6 +4,7 @@ Windows refuses to replace or remove a file while a reader or a virus scanner ha
 """
 
 import os
+import stat
 import sys
 import time
 from collections.abc import Callable
@@ -11,6 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 
 _PAUSES = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0) if sys.platform == "win32" else ()
+_JUNCTION = 0xA0000003
 
 
 def replace_file(new: Path, path: Path) -> None:
@@ -20,6 +22,32 @@ def replace_file(new: Path, path: Path) -> None:
 def remove_file(path: Path) -> None:
     """If it exists."""
     _retry(lambda: path.unlink(missing_ok=True))
+
+
+def is_link(path: Path) -> bool:
+    """A symbolic link, or a junction of Windows."""
+    status = path.lstat()
+    junction = getattr(status, "st_reparse_tag", 0) == _JUNCTION
+    return junction or stat.S_ISLNK(status.st_mode)
+
+
+def remove_tree(path: Path) -> None:
+    """A file or a folder, if it exists, and even if parts of it are read-only. No link is followed."""
+    waiting, emptied = [path] if os.path.lexists(path) else [], []
+    while waiting:
+        one = waiting.pop()
+        if is_link(one):
+            remove_file(one)
+        elif one.is_dir():
+            one.chmod(0o700)
+            waiting += one.iterdir()
+            emptied.append(one)
+        else:
+            if sys.platform == "win32":
+                one.chmod(0o600)
+            remove_file(one)
+    for folder in reversed(emptied):
+        _retry(folder.rmdir)
 
 
 def _retry(change: Callable[[], object]) -> None:

@@ -4,6 +4,7 @@ On Linux and macOS they are those of ``flock``, so they exclude earlier versions
 """
 
 import os
+import sys
 from pathlib import Path
 
 from bot.system.private_files import make_private
@@ -28,6 +29,11 @@ class FileLock:
         except BaseException:
             self.close()
             raise
+
+    @property
+    def inherited(self) -> tuple[int, ...]:
+        """For a child process, which then holds the lock too. Nothing on Windows, where it ends with its parent."""
+        return () if sys.platform == "win32" else (self._descriptor,)
 
     def close(self) -> None:
         os.close(self._descriptor)

@@ -1,0 +1,85 @@
+"""The runner's requests to GitHub, over HTTP."""
+
+from typing import Any
+
+import pytest
+
+from bot.errors import Outage
+from bot.github.app_auth import given_token
+from bot.github.client import GithubkitClient
+from bot.github.port import Answer, Call, Outcome
+from bot.runner.pulls import PullRequest, Pulls
+from bot.vocabulary import IssueRef
+from tests.github.tiny_server import Asked, HangUp, Say, TinyServer
+from tests.runner.git.origin import REPO, TOKEN
+
+pytestmark = pytest.mark.anyio
+NO_DRAFTS = {"message": "Draft pull requests are not supported in this repository."}
+
+
+async def opened(pulls: list[Any], issue: str = "open", fault: str = "") -> PullRequest:
+    async def github(asked: Asked) -> Say:
+        if "/issues/" in asked.path:
+            return Say(body={"number": 1, "state": issue})
+        if "/pulls" not in asked.path:
+            return Say(body={"id": 7, "clone_url": server.url, "default_branch": "trunk"})
+        if asked.method == "GET":
+            return Say(body=pulls)
+        if fault == "refused":
+            return Say(422, {"message": "Validation Failed", "errors": [{"message": "No commits"}]})
+        if fault == "no drafts" and asked.body.get("draft"):
+            return Say(422, NO_DRAFTS)
+        pulls.append({"number": 9, "state": "open", **asked.body})
+        if fault == "lost":
+            raise HangUp
+        return Say(201, pulls[-1])
+
+    async with (
+        TinyServer(github) as server,
+        GithubkitClient(server.url, given_token(TOKEN, "a test")) as client,
+    ):
+        return await Pulls(client, server.url, str).open(IssueRef(REPO, 1), "ecos/1", "T", "B")
+
+
+@pytest.mark.parametrize("fault", ["", "lost", "no drafts"])
+async def test_a_branch_gets_one_pull_request(fault: str) -> None:
+    pulls: list[Any] = []
+    assert (await opened(pulls, fault=fault)).number == 9
+    assert await opened(pulls) == PullRequest(9, "open")
+    drafts = [(pull["base"], pull.get("draft", False)) for pull in pulls]
+    assert drafts == [("trunk", fault != "no drafts")]
+
+
+async def test_only_a_reopened_issue_gets_another_after_a_merge() -> None:
+    pulls = [{"number": 5, "state": "closed", "merged_at": "2026-01-01T00:00:00Z"}]
+    assert await opened(pulls, "closed") == PullRequest(5, "merged")
+    assert await opened(pulls, "open") == PullRequest(9, "open", created=True)
+
+
+async def test_a_refusal_has_its_reason() -> None:
+    with pytest.raises(Outage, match="422: Validation Failed; No commits"):
+        await opened([], fault="refused")
+
+
+@pytest.mark.parametrize(
+    ("url", "good"),
+    [
+        ("https://git.example/a.git", True),
+        ("https://other.example/a.git", False),
+        ("https://git.example@other.example/a.git", False),
+        ("http://git.example/a.git", False),
+        ("file:///a.git", False),
+        ("ext::program", False),
+    ],
+)
+async def test_a_clone_comes_from_the_configured_github(url: str, *, good: bool) -> None:
+    class GitHub:
+        async def send(self, call: Call) -> Outcome:
+            return Answer(200, body={"id": 7, "clone_url": url, "default_branch": "main"})
+
+    asked = Pulls(GitHub(), "https://api.git.example", str).remote(REPO)
+    if good:
+        assert (await asked).clone_url == url
+    else:
+        with pytest.raises(Outage, match="not on the host"):
+            await asked
