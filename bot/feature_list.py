@@ -9,6 +9,7 @@ from bot.features.branches.feature import MERGES
 from bot.features.checks.feature import CHECKS
 from bot.features.claims.feature import CLAIMING
 from bot.features.claims.repairs.feature import REPAIRING
+from bot.features.claims.runs.feature import RUNNING
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
 from bot.features.folding.feature import FOLDING
@@ -45,6 +46,7 @@ FEATURES: tuple[Feature, ...] = (
     PLANS,
     MERGES,
     REPAIRING,
+    RUNNING,
     FOLDING,
     POLLING,
 )

@@ -1,5 +1,7 @@
 """What the log says about readers, workers and agents. It is not part of the state: see ``bot/messaging/``."""
 
+from enum import StrEnum
+
 from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.snapshots import Actor
@@ -38,3 +40,43 @@ class InboxRead:
     holder: str
     index: Index
     nth: int
+
+
+class Ending(StrEnum):
+    """How an attempt of ``ecos run`` ends."""
+
+    PULL_REQUEST = "pull-request"
+    """It was opened or updated."""
+    NO_CHANGE = "no-change"
+    TESTS_FAILED = "tests-failed"
+    CRASHED = "crashed"
+    SILENT = "silent"
+    LIMIT = "limit"
+    VANISHED = "vanished"
+    """Its runner was not heard of again."""
+
+    WORKFLOW_FILES = "workflow-files"
+    FOREIGN_COMMITS = "foreign-commits"
+    """A person's commits on the branch could not be merged."""
+
+    STOPPED = "stopped"
+    """By a person or a pause, or the issue was closed or its claim lost."""
+    ASKED = "asked"
+    BLOCKED = "blocked"
+
+    SIGN_IN = "sign-in"
+    QUOTA = "quota"
+    NO_PROGRAM = "no-program"
+    CLONE_FAILED = "clone-failed"
+    SETUP_FAILED = "setup-failed"
+    PUSH_FAILED = "push-failed"
+    """Or the pull request could not be opened."""
+
+
+MACHINE_FAULTS = frozenset(
+    {Ending.NO_PROGRAM, Ending.CLONE_FAILED, Ending.SETUP_FAILED, Ending.PUSH_FAILED}
+)
+NOT_STARTED = MACHINE_FAULTS | {Ending.SIGN_IN, Ending.QUOTA}
+"""These use no attempt, of the issue or of the day."""
+INTERRUPTIONS = frozenset({Ending.STOPPED, Ending.ASKED, Ending.BLOCKED})
+"""These use no attempt of the issue."""

@@ -1,0 +1,202 @@
+"""The arguments and results of the operations for runners. Runners import this, so it imports no state."""
+
+from typing import Annotated, Literal
+
+from msgspec import Meta, Struct
+
+from bot.api.arguments import LONGEST_WAIT, Arguments, Item
+from bot.record.clients import Ending
+
+MOST_SLOTS = 50
+
+Name = Annotated[str, Meta(max_length=40)]
+RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
+Count = Annotated[int, Meta(ge=0, le=1_000_000)]
+Amount = Annotated[float, Meta(ge=0, le=1_000_000)]
+Seconds = Annotated[float, Meta(ge=0, le=100_000_000)]
+LimitName = Literal[
+    "slots",
+    "attempts",
+    "minutes",
+    "dollars",
+    "daily_attempts",
+    "daily_minutes",
+    "daily_dollars",
+    "slots_per_repository",
+    "open_pull_requests",
+]
+
+
+class Limits(Struct, frozen=True, forbid_unknown_fields=True):
+    """``attempts``, ``minutes`` and ``dollars`` are for each issue. ``None``: not set."""
+
+    slots: Annotated[int, Meta(ge=0, le=MOST_SLOTS)] | None = None
+    attempts: Count | None = None
+    minutes: Amount | None = None
+    dollars: Amount | None = None
+    daily_attempts: Count | None = None
+    daily_minutes: Amount | None = None
+    daily_dollars: Amount | None = None
+    slots_per_repository: Count | None = None
+    open_pull_requests: Count | None = None
+
+
+class Enroll(Arguments, frozen=True):
+    profile: Name
+
+
+class Next(Arguments, frozen=True):
+    """``profile``: the agent that the terminal acts as. With an agent's token, it is that agent in all operations.
+
+    ``runner``: the same after a restart, and different for each process. ``limits``: those of the profile's file,
+    with the runner's ``slots``. ``lasting``: the seconds without a beat after which the claim expires.
+    """
+
+    profile: Name
+    runner: RunnerName
+    slot: Annotated[int, Meta(ge=1, le=MOST_SLOTS)] = 1
+    plan: Item | None = None
+    skills: Annotated[tuple[Annotated[str, Meta(max_length=100)], ...], Meta(max_length=50)] = ()
+    limits: Limits = Limits()
+    lasting: Annotated[int, Meta(ge=1, le=86_400)] = 300
+    wait: Annotated[int, Meta(ge=0, le=LONGEST_WAIT)] = 0
+
+
+class Job(Struct, frozen=True, kw_only=True):
+    """An attempt. ``item``: ``owner/name#12``. ``turn``: above 0 if it repairs ``pull_request`` for ``needs_repair``.
+
+    ``token``: the claim's. ``issue_token``: the agent's ``ECOS_TOKEN``. ``resumed``: the slot had it already, and used
+    ``seconds`` and ``dollars``; go on counting from these. ``previous``: how the attempt before it ended.
+    """
+
+    item: str
+    repository: str
+    number: int
+    title: str
+    url: str
+    language: str
+    attempt: int
+    turn: int = 0
+    token: int = 0
+    issue_token: str = ""
+    resumed: bool = False
+    seconds: float = 0
+    dollars: float = 0
+    seconds_left: float | None = None
+    dollars_left: float | None = None
+    previous: Ending | None = None
+    pull_request: int | None = None
+    branch: str | None = None
+    needs_repair: tuple[str, ...] = ()
+    depends_on: tuple[str, ...] = ()
+
+
+class NextResult(Struct, frozen=True, kw_only=True):
+    """``slots``: how many the runner should have now. Without a ``job``, ``reason`` and ``message`` say why, and
+    ``more`` whether work can still come without a person.
+    """
+
+    slots: int
+    job: Job | None = None
+    reason: str = ""
+    message: str = ""
+    more: bool = False
+
+
+class Preview(Struct, frozen=True):
+    """What would start, one job for each slot. ``message``: why there are no more."""
+
+    jobs: tuple[Job, ...]
+    message: str = ""
+
+
+class Beat(Arguments, frozen=True):
+    """``seconds`` with a live agent and ``dollars`` are the totals of the attempt. ``None``: the cost is not known."""
+
+    profile: Name
+    token: int
+    seconds: Seconds = 0
+    dollars: Amount | None = None
+
+
+class BeatResult(Struct, frozen=True, kw_only=True):
+    """``stop``: end the agent, push nothing, and report this ending. What is left may grow or shrink."""
+
+    slots: int | None = None
+    stop: Ending | None = None
+    message: str = ""
+    seconds_left: float | None = None
+    dollars_left: float | None = None
+
+
+class End(Arguments, frozen=True):
+    """As :class:`Beat`. An agent that ran at an unknown cost is charged all that it was allowed.
+
+    ``pull_request``: its number in the issue's repository. ``retry_after``: seconds until the quota is back.
+    """
+
+    profile: Name
+    token: int
+    ending: Ending
+    seconds: Seconds = 0
+    dollars: Amount | None = None
+    pull_request: Annotated[int, Meta(ge=1, le=2**31)] | None = None
+    retry_after: Annotated[int, Meta(ge=1, le=7 * 86_400)] | None = None
+
+
+class EndResult(Struct, frozen=True):
+    """``asked``: the issue now waits for a person."""
+
+    message: str
+    asked: bool = False
+
+
+class List(Arguments, frozen=True):
+    """``workspaces``: the issues of which the runner wants to know whether they have ended."""
+
+    workspaces: Annotated[tuple[Item, ...], Meta(max_length=2_000)] = ()
+
+
+class RunRow(Struct, frozen=True, kw_only=True):
+    """``slot``: where it runs now. ``ending``: of the last attempt. ``needs``: why it waits for a person."""
+
+    item: str
+    profile: str
+    slot: str | None
+    attempts: int
+    turns: int
+    seconds: float
+    dollars: float
+    ending: Ending | None
+    needs: str | None
+    pull_request: str | None
+
+
+class ProfileRow(Struct, frozen=True, kw_only=True):
+    """``limits``: those in force. ``paused``: why. ``attempts``, ``seconds`` and ``dollars``: today's (UTC)."""
+
+    name: str
+    limits: Limits
+    running: int
+    paused: str | None
+    paused_until: str | None
+    attempts: int
+    seconds: float
+    dollars: float
+
+
+class Listing(Struct, frozen=True):
+    """``runs``: those of open issues. ``ended``: the ``workspaces`` whose issue is closed or gone."""
+
+    profiles: tuple[ProfileRow, ...]
+    runs: tuple[RunRow, ...]
+    ended: tuple[str, ...]
+
+
+class Set(Arguments, frozen=True):
+    """``limits`` override those of the profile's file, until ``unset`` names them. A pause stops running agents."""
+
+    profile: Name
+    limits: Limits = Limits()
+    unset: tuple[LimitName, ...] = ()
+    paused: bool | None = None
