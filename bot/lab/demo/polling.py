@@ -27,7 +27,7 @@ PACE = Polling(
     retry=Duration(500),
     per_minute=1_000_000,
 )
-_UNLISTED = ("sub-issue-", "blocker-", "workflow-", "status-")
+_UNLISTED = ("sub-issue-", "blocker-", "workflow-", "status-", "check-")
 """What the list of issues does not show."""
 
 

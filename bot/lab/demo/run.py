@@ -182,7 +182,7 @@ class DemoRun:
 
 @dataclass(frozen=True, slots=True)
 class Variant:
-    """``sabotage``, ``chaos`` and ``poll`` work with one replica only."""
+    """``sabotage``, ``chaos`` and ``poll`` work with one replica only. ``timeouts``: instead of the demo's own."""
 
     sabotage: Sabotage | None = None
     chaos: Chaos | None = None
@@ -190,6 +190,7 @@ class Variant:
     dashboard: bool = False
     pbft: bool = False
     poll: PollAs | None = None
+    timeouts: app.Timeouts | None = None
 
 
 @asynccontextmanager
@@ -228,7 +229,7 @@ async def demo_run(
             settings, adapters = with_dashboard(stack, settings, adapters, world.store, port)
         if sabotage is not None:
             adapters = replace(adapters, agreement=sabotage.agreement, github=sabotage.github)
-        timeouts = replace(CHAOS_TIMEOUTS if chaos else TIMEOUTS, polling=PACE)
+        timeouts = variant.timeouts or replace(CHAOS_TIMEOUTS if chaos else TIMEOUTS, polling=PACE)
         machine, moment = _machine(folder, chaos, sabotage), chaos.moment if chaos else never
         bot: Bots
         if variant.pbft:

@@ -29,6 +29,15 @@ class Push:
 
 
 @dataclass(frozen=True, slots=True)
+class MarkReady:
+    """Marks a draft as ready for review."""
+
+    by: str
+    repo: RepoName
+    number: int
+
+
+@dataclass(frozen=True, slots=True)
 class RerunCheck:
     """Asks for a check of the newest commit again, by name; without a name, for all checks."""
 
@@ -464,7 +473,7 @@ ReactionAct = React | Unreact
 InstallationAct = (
     Install | ChooseRepositories | Suspend | Unsuspend | Uninstall | RenameAccount
 )  # fmt: skip
-PullAct = Push | QueuePull | RerunCheck | PressButton
+PullAct = Push | MarkReady | QueuePull | RerunCheck | PressButton
 CiAct = EndWorkflow | EndCheck | SetStatus
 CodeAct = PullAct | WriteFile | RequireCheck | CiAct
 Act = CodeAct | ItemAct | RelationAct | RepositoryAct | CommentAct | ReactionAct | InstallationAct

@@ -80,6 +80,8 @@ def _on_pull(store: Store, user: User, pull: Issue, act: acts.PullAct, now: Inst
             return (code.rebase if act.rebase else code.push)(
                 store, by, pull, now, contents(act.files)
             )
+        case acts.MarkReady():
+            return code.mark_ready(store, by, pull, now)
         case acts.QueuePull():
             return (queue.remove if act.off else queue.add)(store, by, pull)
         case acts.RerunCheck():

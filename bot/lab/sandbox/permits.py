@@ -26,6 +26,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.Unblock: Permission.TRIAGE,
     acts.EditIssue: Permission.TRIAGE,
     acts.Push: Permission.WRITE,
+    acts.MarkReady: Permission.WRITE,
     acts.WriteFile: Permission.WRITE,
     acts.RerunCheck: Permission.WRITE,
     acts.QueuePull: Permission.WRITE,
@@ -54,7 +55,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
 }
 OWN = (
     acts.EditIssue, acts.EditComment, acts.DeleteComment, acts.CloseIssue, acts.ReopenIssue,
-    acts.Push,
+    acts.Push, acts.MarkReady,
 )  # fmt: skip
 """What authors may do to their own items, comments and pull requests without the role."""
 

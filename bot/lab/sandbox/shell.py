@@ -7,7 +7,7 @@ Webhooks are sent once, without retries. The server leaves signals to the progra
 import asyncio
 import json
 import socket
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AbstractContextManager, asynccontextmanager, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -97,7 +97,8 @@ class Sandbox:
 
     ``kill``, which ends the bot, may be set later too: until then no page offers it. ``silence``: seconds after which a
     call without an answer is cut off, as on GitHub; ``delivery_timeout``: the same for a webhook, which then fails.
-    ``delivered`` is called with each webhook and the status of its answer, or 0.
+    ``delivered`` is called with each webhook and the status of its answer, or 0. ``git`` answers at the
+    addresses that repositories are cloned from.
     """
 
     world: World
@@ -113,6 +114,7 @@ class Sandbox:
     silence: float = 10.0
     delivery_timeout: float = 10.0
     papers: StandIns = field(default_factory=StandIns)
+    git: Callable[[HttpRequest], Awaitable[HttpResponse]] | None = None
 
     @property
     def webhook_url(self) -> str | None:
@@ -158,6 +160,11 @@ class Sandbox:
 
     def stand_in(self, world: World, request: Request, now: Instant) -> Response:
         return self.papers.respond(request, now)
+
+    async def serve_git(self, http: HttpRequest) -> HttpResponse:
+        if self.git is None:
+            return HttpResponse("This sandbox has no git repositories.", 404)
+        return await self.git(http)
 
     async def tell_idle(self, http: HttpRequest) -> HttpResponse:
         return JSONResponse({"idle": self.idle()})
@@ -252,6 +259,7 @@ def _application(sandbox: Sandbox) -> Starlette:
         Route("/break", _Plain(sandbox, sandbox.breaking, "")),
         *(Route(path, _Plain(sandbox, registering.respond, "")) for path in registering.PATHS),
         Route(oauth.PATH, _Plain(sandbox, oauth.respond, "")),
+        Route("/{owner}/{name}.git/{service:path}", sandbox.serve_git, methods=["GET", "POST"]),
         Mount("/", app=_Plain(sandbox, site.respond, "")),
     ]
     app = Starlette(routes=routes, middleware=[Middleware(_OwnOrigin)], lifespan=lifespan)

@@ -12,7 +12,7 @@ from bot.lab.sandbox.answers import http_date, refused, respond
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import Caller, caller_of
 from bot.lab.sandbox.changes import workflows
-from bot.lab.sandbox.changes.change import By, Effect
+from bot.lab.sandbox.changes.change import By, Change, Effect
 from bot.lab.sandbox.changes.history import remember
 from bot.lab.sandbox.changes.queue import settle
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
@@ -88,11 +88,15 @@ class World:
         """Perform an act of a person. Raises Refusal if GitHub would not allow it."""
         self.advance(now)
         change = perform(self.store, act, now)
-        self._apply(changed(change, 200), now)
-        self.journal.append(Acted(now, type(act).__name__, change.effect))
+        self.record(type(act).__name__, change, now)
         if faults.dependabot_fails(self.faults, len(self.journal)):
             self._fail_update(change.effect, now)
         return change.effect
+
+    def record(self, act: str, change: Change, now: Instant) -> None:
+        """Apply a change that a person has made to the current store."""
+        self._apply(changed(change, 200), now)
+        self.journal.append(Acted(now, act, change.effect))
 
     def ping(self, now: Instant) -> None:
         """What GitHub sends when the App's hook is set."""

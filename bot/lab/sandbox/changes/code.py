@@ -9,7 +9,18 @@ from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
 from bot.lab.sandbox.changes.issues import close_item
 from bot.lab.sandbox.changes.tell import about, about_item
 from bot.lab.sandbox.markup import prose
-from bot.lab.sandbox.model.commits import MAIN, Draft, Files, changes, commit, tip, tip_of
+from bot.lab.sandbox.model.commits import (
+    MAIN,
+    Draft,
+    Files,
+    ancestry,
+    changes,
+    commit,
+    parting,
+    tip,
+    tip_of,
+)
+from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.merging import check_mergeable
 from bot.lab.sandbox.model.records import Commit, Issue, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid
@@ -74,6 +85,29 @@ def _moved(store: Store, ref: Ref, made: Commit) -> tuple[Store, tuple[Happening
     return store, happenings
 
 
+def receive(store: Store, stamp: Stamp, ref: Ref, sha: str) -> Change:
+    """``git push`` has set the branch to this commit, which the store has."""
+    for pull in store.open_from(ref):
+        branch = branch_of(pull)
+        into = tip_of(store, Ref(ref.repo, branch.into)) or branch.base
+        if ancestry(store, sha) & ancestry(store, into):
+            rebased = replace(branch, base=parting(store, sha, into))
+            store = store.with_issue(replace(pull, branch=rebased))
+    store, happenings = _moved(store, ref, replace(store.commits[sha], author=stamp))
+    effect = Effect("commits-pushed", ref.repo, ref.repo, None, sha, store.users[stamp.by].login)
+    return Change(store, effect, happenings)
+
+
+def mark_ready(store: Store, by: By, item: Issue, now: Instant) -> Change:
+    """The pull request is no draft any more."""
+    if not item.open or not branch_of(item).draft:
+        raise invalid("PullRequest", "draft")
+    after = replace(item, branch=replace(branch_of(item), draft=False), updated_at=now)
+    store, login = store.with_issue(after), store.users[by.user].login
+    effect = Effect("marked-ready", item.id, item.at.repo, item.at.number, "", login)
+    return Change(store, effect, about_item(store, after, "ready_for_review", by.user))
+
+
 def write_files(store: Store, by: By, repo: Repository, now: Instant, files: Files) -> Change:
     """One commit on the default branch."""
     before = tip(store, repo.id)
@@ -119,15 +153,26 @@ def merge_pull(store: Store, by: By, item: Issue, now: Instant) -> Change:
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:
         raise invalid("PullRequest", "state")
     check_mergeable(store, branch_of(item))
-    files, message = brought(store, item), f"Merge pull request #{item.at.number}"
-    into = branch_of(item).into
-    parent = tip_of(store, Ref(item.at.repo, into))
-    draft = Draft(item.at.repo, parent, into, f"{parent}/{into}", files, message)
-    store, made = commit(store, Stamp(by.user, now), draft)
+    made = _merge_commit(store, Stamp(by.user, now), item)
     store, happenings = merged(store, made.author, item, made)
     login = store.users[by.user].login
     effect = Effect("issue-merged", item.id, item.at.repo, item.at.number, "", login)
     return Change(store, effect, happenings)
+
+
+def _merge_commit(store: Store, stamp: Stamp, item: Issue) -> Commit:
+    """Raises Refusal(405) if real git finds a conflict."""
+    repo, branch, message = item.at.repo, branch_of(item), f"Merge pull request #{item.at.number}"
+    into, parent = branch.into, tip_of(store, Ref(repo, branch.into))
+    if store.git is None or parent is None:
+        draft = Draft(repo, parent, into, f"{parent}/{into}", brought(store, item), message)
+        return commit(store, stamp, draft)[1]
+    signed = Signature(store.users[stamp.by].login, stamp.at, message)
+    sha = store.git.merge(repo, parent, branch.head, signed)
+    if sha is None:
+        raise Refusal(405, "Pull Request has merge conflicts")
+    files = store.git.files(repo, sha)
+    return Commit(sha, parent, repo, into, files, message, stamp, merges=branch.head)
 
 
 def merged(

@@ -30,6 +30,8 @@ def with_branch(store: Store, pull: Issue, new: NewBranch) -> tuple[Store, Issue
         raise invalid("PullRequest", "head")
     ref = Ref(pull.at.repo, name, new.fork)
     base, head = base_for(store, pull, ref, new.base), tip_of(store, ref)
+    if head is None and store.git is not None and not new.files:
+        raise invalid("PullRequest", "head")
     if head is None:
         seed = f"{pull.at.repo}#{pull.at.number}"
         draft = Draft(pull.at.repo, base, name, seed, new.files, pull.title, pull.at)

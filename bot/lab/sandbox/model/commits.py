@@ -7,7 +7,9 @@ from typing import Literal
 
 from immutables import Map
 
+from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.records import Commit, Ref, Repository, Stamp
+from bot.lab.sandbox.model.refusal import unfit
 from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import IssueId, RepoId
 
@@ -39,6 +41,9 @@ def commit(store: Store, author: Stamp, draft: Draft) -> tuple[Store, Commit]:
         elif path in files:
             files = files.delete(path)
     sha = sha_of(draft.seed)
+    if store.git is not None:
+        signed = Signature(store.users[author.by].login, author.at, draft.message)
+        sha = store.git.commit(draft.repo, draft.parent, draft.files, signed)
     made = Commit(
         sha, draft.parent, draft.repo, draft.branch, files, draft.message, author, draft.pull
     )
@@ -67,14 +72,25 @@ def tip_of(store: Store, ref: Ref) -> str | None:
 
 def parting(store: Store, head: str, base: str) -> str:
     """The newest commit that both come from."""
-    behind = {*_ancestry(store, base)}
-    return next(sha for sha in _ancestry(store, head) if sha in behind)
+    both = ancestry(store, head) & ancestry(store, base)
+    if not both:
+        raise unfit("PullRequest", "The branches have no history in common")
+    return min(both - {parent for sha in both for parent in _parents(store, sha)})
 
 
-def _ancestry(store: Store, sha: str | None) -> Iterator[str]:
-    while sha is not None:
-        yield sha
-        sha = known.parent if (known := store.commits.get(sha)) else None
+def ancestry(store: Store, sha: str) -> set[str]:
+    """The commit, and all that it comes from."""
+    seen: set[str] = set()
+    newest = {sha}
+    while newest:
+        seen |= newest
+        newest = {parent for one in newest for parent in _parents(store, one)} - seen
+    return seen
+
+
+def _parents(store: Store, sha: str) -> Iterator[str]:
+    known = store.commits.get(sha)
+    return filter(None, (known.parent, known.merges) if known else ())
 
 
 def found(store: Store, repo: Repository, ref: str) -> Commit | None:

@@ -73,9 +73,11 @@ def missing_on(store: Store, branch: Branch) -> tuple[Missing, ...]:
 
 
 def conflicts(store: Store, branch: Branch) -> bool:
-    """Whether the branch and its base have changed one file in different ways."""
+    """Whether the branch and its base have changed one file in different ways. With real git: the same lines."""
     tip = tip_of(store, Ref(branch.ref.repo, branch.into)) or branch.base
     both = changes(store, branch.base, branch.head).keys() & changes(store, branch.base, tip)
+    if both and store.git is not None:
+        return store.git.conflicts(branch.ref.repo, tip, branch.head)
     return bool(both and both & changes(store, tip, branch.head).keys())
 
 

@@ -63,7 +63,10 @@ class Repository:
 
 @dataclass(frozen=True, slots=True)
 class Commit:
-    """``files``: all files with their contents, also unchanged ones. ``pull``: the pull request that brought it."""
+    """``files``: all files with their contents, also unchanged ones. ``pull``: the pull request that brought it.
+
+    ``merges``: its second parent.
+    """
 
     sha: str
     parent: str | None
@@ -73,6 +76,7 @@ class Commit:
     message: str
     author: Stamp
     pull: IssueId | None = None
+    merges: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

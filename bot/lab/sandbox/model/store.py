@@ -15,6 +15,7 @@ from bot.lab.sandbox.model.check_records import (
     Required,
     WorkflowRun,
 )
+from bot.lab.sandbox.model.git import Git
 from bot.lab.sandbox.model.history import History
 from bot.lab.sandbox.model.records import (
     GITHUB,
@@ -96,6 +97,7 @@ class Store:
     open_items: Map[RepoId, int] = Map()
     last_numbers: Map[RepoId, int] = field(default_factory=Map)
     history: History = field(default_factory=History)
+    git: Git | None = None
     last_review: int = 0
     next_id: int = FIRST_ID
 

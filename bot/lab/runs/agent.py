@@ -1,0 +1,100 @@
+"""The scripted agent: ``python agent.py FOLDER``, with the prompt on standard input. Without FOLDER it is the tests.
+
+It uses no model. It edits real files as its script in FOLDER says. To start fast, it imports nothing of ecos.
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+from typing import Any
+
+BROKEN = "BROKEN"
+"""The tests fail while a file has this word."""
+MARKER = re.compile(r"^(?:<{7} |={7}$|>{7} ).*\n", re.MULTILINE)
+HEARTBEAT_S = 0.5
+
+
+def folder_of(scripts: Path, item: str) -> Path:
+    """It has ``script.json``, and ``start-1.json`` and so on."""
+    return scripts / re.sub("[/#]", "+", item)
+
+
+def work(scripts: Path, prompt: str) -> int:
+    item = os.environ["ECOS_ITEM"]
+    step = _begin(folder_of(scripts, item), prompt)
+    for path, text in _texts():
+        if MARKER.search(text):
+            _say(f"Keeping both sides of the conflict in {path}")
+            path.write_bytes(MARKER.sub("", text).encode())
+    _edit(step, item)
+    deadline = time.monotonic() + step.get("seconds", 0)
+    while (left := deadline - time.monotonic()) > 0:
+        _say("Working")
+        time.sleep(min(left, HEARTBEAT_S))
+    if step.get("ask"):
+        _ecos("ask", item, step["ask"], "--token", os.environ["ECOS_CLAIM"])
+    while step.get("hang"):
+        time.sleep(HEARTBEAT_S)
+    _say(json.dumps({"type": "result", "is_error": False} | step.get("result", {})))
+    return int(step.get("exit_code", 0))
+
+
+def _begin(folder: Path, prompt: str) -> dict[str, Any]:
+    """Record this start, and return its step. The last one is repeated."""
+    folder.mkdir(parents=True, exist_ok=True)
+    earlier = len([*folder.glob("start-*.json")])
+    start = {"at": time.time_ns() // 10**6, "pid": os.getpid(), "prompt": prompt}
+    (folder / "start.tmp").write_text(json.dumps(start | {"environment": {**os.environ}}), "utf-8")
+    (folder / "start.tmp").replace(folder / f"start-{earlier + 1}.json")
+    script = folder / "script.json"
+    steps: list[dict[str, Any]] = json.loads(script.read_bytes()) if script.exists() else [{}]
+    return steps[min(earlier, len(steps) - 1)]
+
+
+def _edit(step: dict[str, Any], item: str) -> None:
+    files = step.get("write")
+    if files is None:
+        own = Path(f"issue-{item.partition('#')[2]}.txt")
+        before = own.read_text("utf-8") if own.exists() else ""
+        files = {own: f"{before}Work on {item}\n"}
+    for name, text in files.items():
+        _say(f"Writing {name}")
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        Path(name).write_bytes(text.encode())
+    if step.get("commit"):
+        for command in (["add", "--all"], ["commit", "--allow-empty", "-m", step["commit"]]):
+            subprocess.run(["git", *command], check=True)  # noqa: S603, S607
+
+
+def _ecos(*arguments: str) -> None:
+    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parents[3])}
+    subprocess.run([sys.executable, "-m", "bot", *arguments], env=environment, check=True)  # noqa: S603
+
+
+def test() -> int:
+    failing = [path for path, text in _texts() if BROKEN in text or MARKER.search(text)]
+    for path in failing:
+        _say(f"FAILED {path}")
+    return 1 if failing else 0
+
+
+def _texts() -> list[tuple[Path, str]]:
+    found = []
+    for folder, folders, names in os.walk("."):
+        folders[:] = [one for one in folders if one != ".git"]
+        paths = (Path(folder, name) for name in names)
+        found += [(path, path.read_text("utf-8", "replace")) for path in paths]
+    return found
+
+
+def _say(line: str) -> None:
+    sys.stdout.buffer.write(f"{line}\n".encode())
+    sys.stdout.buffer.flush()
+
+
+if __name__ == "__main__":
+    sys.exit(work(Path(sys.argv[1]), sys.stdin.buffer.read().decode()) if sys.argv[1:] else test())

@@ -1,0 +1,121 @@
+"""Git's smart HTTP protocol at the sandbox's ``clone_url``, with GitHub's rights. A push changes the world."""
+
+import asyncio
+import gzip
+from dataclasses import dataclass, field, replace
+from functools import partial
+from pathlib import Path
+
+from starlette.requests import Request
+from starlette.responses import Response
+
+from bot.lab.runs.repositories import Repositories, check_git
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.call import can_see
+from bot.lab.sandbox.caller import AsNobody, AsUser, caller_of
+from bot.lab.sandbox.changes.code import receive
+from bot.lab.sandbox.model.commits import MAIN, Draft, ancestry, commit
+from bot.lab.sandbox.model.records import Commit, Ref, Stamp
+from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.permits import allow
+from bot.lab.sandbox.shell import Sandbox
+from bot.vocabulary import RepoId, RepoName, UserId
+
+FETCH, PUSH = "git-upload-pack", "git-receive-pack"
+PUSHED = "GitPush"
+"""The name of a push in the journal."""
+
+
+@dataclass(slots=True)
+class GitServer:
+    """``forbidden``: the pushes that ``ecos run`` must never make, in words. GitHub accepts them, and so does this."""
+
+    box: Sandbox
+    git: Repositories
+    forbidden: list[str] = field(default_factory=list)
+    _written: dict[RepoId, dict[str, str]] = field(default_factory=dict)
+
+    async def respond(self, http: Request) -> Response:
+        path, body = http.path_params["service"], await http.body()
+        lists = path == "info/refs"
+        service = http.query_params.get("service", "") if lists else path
+        try:
+            repo, pusher = self._admit(http, service)
+        except Refusal as refusal:
+            challenge = {"www-authenticate": 'Basic realm="GitHub"'}
+            return Response(refusal.message, refusal.status, challenge, "text/plain")
+        if http.headers.get("content-encoding") == "gzip":
+            body = gzip.decompress(body)
+        version = http.headers.get("git-protocol", "")
+        command = (service.removeprefix("git-"), "--stateless-rpc", *["--advertise-refs"] * lists)
+        run = partial(self.git.run, repo, *command, ".", given=body, GIT_PROTOCOL=version)
+        self.write_branches(repo)
+        if pusher is None or lists:
+            answer = await asyncio.to_thread(run)
+        else:
+            answer = run()
+            self._read_branches(repo, pusher)
+        if lists and (service == PUSH or "version=2" not in version):
+            answer = b"%04x# service=%b\n0000%b" % (len(service) + 15, service.encode(), answer)
+        kind = f"application/x-{service}-{'advertisement' if lists else 'result'}"
+        return Response(answer, headers={"content-type": kind})
+
+    def _admit(self, http: Request, service: str) -> tuple[RepoId, UserId | None]:
+        """The repository, and who pushes if it is a push. Raises Refusal."""
+        store = self.box.world.store
+        caller = caller_of(store, http.headers, self.box.clock())
+        repo = store.repository_named(RepoName(http.path_params["owner"], http.path_params["name"]))
+        seen = repo is not None and can_see(store, caller, repo)
+        if isinstance(caller, AsNobody) and (service == PUSH or not seen):
+            raise Refusal(401, "Requires authentication")
+        if repo is None or not seen or service not in (FETCH, PUSH):
+            raise not_found()
+        if service == FETCH:
+            return repo.id, None
+        if not isinstance(caller, AsUser):
+            raise Refusal(403, "Write access to repository not granted.")
+        allow(store, store.users[caller.user], repo, acts.Push)
+        return repo.id, caller.user
+
+    def write_branches(self, repo: RepoId) -> None:
+        """Bring git's branches to where the world has them."""
+        tips, written = self.box.world.store.tips, self._written.get(repo, {})
+        now = {ref.name: sha for ref, sha in tips.items() if (ref.repo, ref.fork) == (repo, None)}
+        self.git.set_branches(repo, dict(now.items() - written.items()))
+        self._written[repo] = now
+
+    def _read_branches(self, repo: RepoId, pusher: UserId) -> None:
+        """Tell the world what a push has changed."""
+        world, before, after = self.box.world, self._written[repo], self.git.branches(repo)
+        stamp, self._written[repo] = Stamp(pusher, self.box.clock()), after
+        for name in before.keys() - after.keys():
+            world.store = replace(world.store, tips=world.store.tips.delete(Ref(repo, name)))
+            self.forbidden.append(f"{name} was deleted")
+        for name, sha in sorted(after.items() - before.items()):
+            commits, pulls = world.store.commits, world.store.open_from(Ref(repo, name))
+            for ids, message in self.git.commits(repo, sha, [*before.values()]):
+                files, pull = self.git.files(repo, ids[0]), pulls[0].at if pulls else None
+                first, second, *_ = (*ids[1:], None, None)
+                made = Commit(ids[0], first, repo, name, files, message, stamp, pull, second)
+                commits = commits.set(made.sha, made)
+            store = replace(world.store, commits=commits)
+            if name == MAIN:
+                self.forbidden.append(f"{name} was pushed to")
+            elif name in before and before[name] not in ancestry(store, sha):
+                self.forbidden.append(f"commits of {name} were overwritten")
+            world.record(PUSHED, receive(store, stamp, Ref(repo, name), sha), stamp.at)
+        self.box.touched()
+
+
+def serve_git(box: Sandbox, folder: Path) -> GitServer:
+    """Give each repository of a sandbox that has no commits yet a real one, with a README. Raises Misconfigured."""
+    check_git()
+    server = GitServer(box, Repositories(folder))
+    store = replace(box.world.store, git=server.git)
+    for repo in store.repositories.values():
+        server.git.create(repo.id)
+        first = Draft(repo.id, None, MAIN, "", {"README.md": f"# {repo.name}\n".encode()}, "Begin")
+        store, made = commit(store, Stamp(repo.owner, repo.created_at), first)
+        store = replace(store, tips=store.tips.set(Ref(repo.id, MAIN), made.sha))
+    box.world.store, box.git = store, server.respond
+    return server

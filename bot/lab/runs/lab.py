@@ -1,0 +1,227 @@
+"""Starts the sandbox with real git, the bot and the scripted person, and runners as processes. Time is real.
+
+async with run_lab(folder) as lab:
+    first = lab.open("api", "Add a table")
+    second = lab.open("web", "Show it", f"Depends-On: {first}")
+    lab.scripts.set(first, Step(exit_code=1), Step())
+    lab.person.reviews[second] = "Add a test."
+    async with lab.runner("--slots", "2") as runner:
+        await lab.until(lambda: lab.is_closed(second), runner)
+    assert lab.faults() == []
+"""
+
+import asyncio
+import json
+import sys
+import time
+from collections.abc import AsyncIterator, Callable, Mapping
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from bot.config.document import parse_document
+from bot.errors import Outage
+from bot.lab.audit.teamwork import issue_named, ref_named
+from bot.lab.demo.polling import PACE
+from bot.lab.demo.run import DemoRun, Variant, demo_run
+from bot.lab.demo.timeouts import TIMEOUTS
+from bot.lab.runs.git_server import GitServer, serve_git
+from bot.lab.runs.person import Person, closed_by
+from bot.lab.runs.repositories import check_git, plain_environment
+from bot.lab.runs.scripts import Scripts
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.changes.change import Effect
+from bot.lab.sandbox.model.commits import tip
+from bot.lab.sandbox.model.records import Issue
+from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository, SeedUser
+from bot.lab.sandbox.stories.story import Story
+from bot.system.child_process import ChildProcess
+from bot.system.clock import wall_clock
+from bot.system.tasks import cancel
+from bot.vocabulary import HOUR, Duration, Instant, Permission, RepoName, Visibility
+
+OWNER, USER, REVIEWER = "shop", "marie", "paul"
+"""Runners have the token of the user. The scripted person is the reviewer."""
+TOKEN = "ghp_" + "sandbox".ljust(36, "0")
+PROFILE = "scripted"
+GLANCE_S = 0.02
+STILL_S = 120.0
+"""Seconds without a change on GitHub or an event of a runner, after which a wait fails."""
+GRACE_S = 30.0
+_OFTEN, _RARELY = Duration(1_000), Duration(3_000)
+_POLLING = replace(PACE, active=_OFTEN, quiet=_OFTEN, active_others=_RARELY, quiet_others=_RARELY)
+
+Event = Mapping[str, Any]
+
+
+def shop(*names: str, policy: Mapping[str, object] | None = None) -> Story:
+    """Private repositories without issues. ``policy``: more keys of ``ecosystem.yml``."""
+    roles = {USER: Permission.ADMIN, REVIEWER: Permission.WRITE}
+    ecosystem = Ecosystem(
+        "ecos",
+        (SeedOwner(OWNER, True, None, True),),
+        tuple(SeedUser(login, False, None) for login in (*roles, "stranger")),
+        tuple(
+            SeedRepository(RepoName(OWNER, one), Visibility.PRIVATE, roles, (), True)
+            for one in names
+        ),
+    )
+    keys = json.dumps({"owners": [OWNER], "adopted": [OWNER], **(policy or {})})
+    return Story(OWNER, Instant(0), ecosystem, (), (), parse_document(keys, "the policy"))
+
+
+@dataclass(slots=True)
+class Runner:
+    """A process of ``ecos run``. ``events``: the lines of its ``--json``. ``errors``: a file with the rest."""
+
+    process: ChildProcess
+    errors: Path
+    events: list[Event] = field(default_factory=list)
+    ended: bool = False
+
+    async def read(self, seen: Callable[[Event], None]) -> None:
+        async for line in self.process.stdout:
+            self.events.append(json.loads(line))
+            seen(self.events[-1])
+        await self.process.wait()
+        self.ended = True
+
+
+@dataclass(slots=True)
+class Lab:
+    """``profiles``: the file that the next runner gets. ``seen`` is called with each event of each runner."""
+
+    folder: Path
+    stage: DemoRun
+    git: GitServer
+    person: Person
+    scripts: Scripts
+    profiles: dict[str, dict[str, Any]]
+    seen: Callable[[Event], None] = lambda event: None
+    _runners: int = 0
+
+    def act(self, act: acts.Act) -> Effect:
+        """Raises Refusal."""
+        effect = self.stage.world.act(act, self.stage.clock())
+        self.stage.box.touched()
+        return effect
+
+    def open(self, repository: str, title: str, body: str = "", by: str = USER) -> str:
+        """Open an issue, and return its name, such as ``shop/api#1``."""
+        repo = RepoName(OWNER, repository)
+        return f"{repo}#{self.act(acts.OpenIssue(by, repo, title, body)).number}"
+
+    def comment(self, item: str, body: str, by: str = USER) -> None:
+        ref = ref_named(item)
+        self.act(acts.Comment(by, ref.repo, ref.number, body))
+
+    def issue(self, item: str) -> Issue:
+        return issue_named(self.stage.world.store, item)
+
+    def is_closed(self, *items: str) -> bool:
+        return not any(self.issue(item).open for item in items)
+
+    def comments(self, item: str) -> list[str]:
+        return [one.body for one in self.stage.world.store.comments_on(self.issue(item).at)]
+
+    def pulls(self) -> dict[str, list[Issue]]:
+        """All pull requests, by the issue that they close."""
+        store, found = self.stage.world.store, dict[str, list[Issue]]()
+        for pull in sorted(store.issues.values(), key=lambda one: one.id):
+            for item in closed_by(store, pull) if pull.branch else ():
+                found.setdefault(item, []).append(pull)
+        return found
+
+    def files(self, repository: str) -> dict[str, str]:
+        """Those of the default branch, as git has them."""
+        store = self.stage.world.store
+        repo = store.names[RepoName(OWNER, repository).folded()]
+        files = self.git.git.files(repo, tip(store, repo))
+        return {path: content.decode() for path, content in files.items()}
+
+    def faults(self) -> list[str]:
+        """What no runner may ever do, and one did."""
+        twice = (
+            f"{item} has {len(its)} pull requests" for item, its in self.pulls().items() if its[1:]
+        )
+        return [*self.git.forbidden, *twice]
+
+    def environment(self) -> dict[str, str]:
+        """With it, commands of ecos reach this bot as its operator, and this GitHub as the user."""
+        plain = plain_environment().items()
+        return {name: text for name, text in plain if not name.startswith("ECOS_")} | {
+            "ECOS_DATA_DIR": str(self.folder),
+            "ECOS_GITHUB_API_URL": self.stage.box.api_url,
+            "GH_TOKEN": TOKEN,
+            "PYTHONPATH": str(Path(__file__).parents[3]),
+            **dict.fromkeys(("NO_PROXY", "no_proxy"), "127.0.0.1"),
+        }
+
+    @asynccontextmanager
+    async def runner(
+        self, *arguments: str, agent: str = PROFILE, machine: str = "runner", **variables: str
+    ) -> AsyncIterator[Runner]:
+        """``ecos run`` until the block ends. Those of one ``machine`` share a folder."""
+        self._runners += 1
+        profiles = self.folder / f"profiles-{self._runners}.yml"
+        profiles.write_text(json.dumps(self.profiles, ensure_ascii=False), "utf-8")
+        errors = self.folder / f"runner-{self._runners}.log"
+        command = [sys.executable, "-m", "bot", "run", *arguments, "--json", "--agent", agent]
+        command += ["--profiles", str(profiles), "--folder", str(self.folder / machine)]
+        with errors.open("wb") as file:
+            process = ChildProcess(
+                command, self.environment() | variables, errors=file, line_limit=2**24
+            )
+            runner = Runner(await process.start(), errors)
+        reading = asyncio.create_task(runner.read(lambda event: self.seen(event)))  # noqa: PLW0108 it may change
+        try:
+            yield runner
+        finally:
+            await process.stop(GRACE_S)
+            await cancel(reading)
+
+    async def until(self, condition: Callable[[], object], *runners: Runner) -> None:
+        """Let the person work until ``condition`` holds. Raises Outage if a runner ends first, or nothing happens."""
+        seen, since = None, time.monotonic()
+        while not condition():
+            await self.stage.bot.mind()
+            store = self.stage.world.store
+            progress = store.issues, store.comments, [len(one.events) for one in runners]
+            if progress != seen:
+                seen, since = progress, time.monotonic()
+            elif time.monotonic() > since + STILL_S:
+                last = [one.events[-3:] for one in runners]
+                raise Outage(f"nothing has happened for {STILL_S:.0f} s; the last events: {last}")
+            self.person.look()
+            for one in runners:
+                if one.ended and not condition():
+                    said = one.errors.read_text("utf-8", "replace")[-3_000:]
+                    raise Outage(f"ecos run ended with {one.process.returncode}: {said}")
+            await asyncio.sleep(GLANCE_S)
+
+
+@asynccontextmanager
+async def run_lab(
+    folder: Path, story: Story | None = None, variant: Variant = Variant(), port: int = 0
+) -> AsyncIterator[Lab]:
+    """The acts of ``story`` are played first; it needs the accounts of :func:`shop`. Raises Misconfigured."""
+    check_git()
+    folder = folder.absolute()  # noqa: ASYNC240
+    story = replace(story or shop("api", "web"), starts=Instant(wall_clock() - HOUR))
+    variant = replace(variant, timeouts=variant.timeouts or replace(TIMEOUTS, polling=_POLLING))
+    async with demo_run(story, folder, port, variant) as stage:
+        git, store = serve_git(stage.box, folder / "github"), stage.world.store
+        tokens = store.user_tokens.set(TOKEN, store.logins[USER])
+        stage.world.store = replace(store, user_tokens=tokens)
+        await stage.rest()
+        for act in story.acts:
+            stage.perform(act)
+            await stage.rest()
+        stage.clock.leap(wall_clock())
+        stage.clock.run()
+        stage.run.bot.shell.roused()
+        scripts = Scripts(folder / "scripts")
+        yield Lab(
+            folder, stage, git, Person(stage.box, REVIEWER), scripts, {PROFILE: scripts.profile()}
+        )

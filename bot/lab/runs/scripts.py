@@ -1,0 +1,60 @@
+"""Tells the scripted agent what to do for each issue, and reads what it was given."""
+
+import json
+import sys
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Any
+
+from bot.lab.runs import agent
+from bot.vocabulary import Instant
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Step:
+    """One start of the agent. It keeps both sides of any conflict, and then follows these fields in their order.
+
+    ``write``: texts by path; by default it adds a line to a file of the issue's own. ``commit``: a message.
+    ``seconds``: how long it works, with output. ``hang``: it then stays silent for ever. ``result``: fields of its
+    last line, such as ``total_cost_usd``.
+    """
+
+    write: Mapping[str, str] | None = None
+    commit: str = ""
+    seconds: float = 0
+    ask: str = ""
+    hang: bool = False
+    result: Mapping[str, object] = field(default_factory=dict)
+    exit_code: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Start:
+    at: Instant
+    pid: int
+    prompt: str
+    environment: Mapping[str, str]
+
+
+@dataclass(frozen=True, slots=True)
+class Scripts:
+    """An issue without a script gets a ``Step()`` each time."""
+
+    folder: Path
+
+    def set(self, item: str, *steps: Step) -> None:
+        """One step for each start. The last one is repeated."""
+        folder = agent.folder_of(self.folder, item)
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / "script.json").write_text(json.dumps([*map(asdict, steps)]), "utf-8")
+
+    def starts(self, item: str) -> list[Start]:
+        files = agent.folder_of(self.folder, item).glob("start-*.json")
+        return sorted(
+            (Start(**json.loads(one.read_bytes())) for one in files), key=lambda one: one.at
+        )
+
+    def profile(self) -> dict[str, Any]:
+        program = [sys.executable, "-I", "-S", agent.__file__]
+        return {"command": [*program, str(self.folder)], "test": program, "output": "claude"}

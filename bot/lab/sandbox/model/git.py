@@ -1,0 +1,32 @@
+"""Real git repositories, if the world has them: git then makes the commits, so clones have the same ones."""
+
+from collections.abc import Mapping
+from typing import Protocol
+
+from immutables import Map
+
+from bot.frozen import dataclass
+from bot.vocabulary import Instant, RepoId
+
+
+@dataclass(frozen=True, slots=True)
+class Signature:
+    login: str
+    at: Instant
+    message: str
+
+
+class Git(Protocol):
+    """It only adds objects, so a change that is refused later leaves no trace. The store has the branches."""
+
+    def commit(
+        self, repo: RepoId, parent: str | None, files: Mapping[str, bytes | None], by: Signature
+    ) -> str:
+        """The id of a commit that changes these files."""
+
+    def merge(self, repo: RepoId, base: str, head: str, by: Signature) -> str | None:
+        """The id of a merge commit; ``None`` if there are conflicts."""
+
+    def conflicts(self, repo: RepoId, base: str, head: str) -> bool: ...
+
+    def files(self, repo: RepoId, sha: str) -> Map[str, bytes]: ...

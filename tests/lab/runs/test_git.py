@@ -1,0 +1,113 @@
+"""Real git behind the sandbox, used by the real git."""
+
+import asyncio
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+
+import httpx
+import pytest
+
+from bot.lab.runs.lab import OWNER, REVIEWER, TOKEN, Lab, run_lab
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.refusal import Refusal
+from bot.vocabulary import RepoName
+
+pytestmark = [pytest.mark.long, pytest.mark.anyio]
+API = RepoName(OWNER, "api")
+
+
+@dataclass
+class Checkout:
+    lab: Lab
+    path: Path
+
+    async def git(self, *arguments: str, token: str = TOKEN) -> str:
+        settings = ["user.name=Marie", "user.email=marie@example.org"]
+        settings += [f"http.extraHeader=Authorization: Bearer {token}"] if token else []
+        command = ["git", *(word for one in settings for word in ("-c", one)), *arguments]
+        environment = self.lab.environment() | {"GIT_TERMINAL_PROMPT": "0"}
+        return await asyncio.to_thread(
+            subprocess.check_output, command, cwd=self.path, env=environment, encoding="utf-8"
+        )
+
+    async def api(self, path: str, **body: object) -> httpx.Response:
+        url = f"{self.lab.stage.box.api_url}/repos/{API}{path}"
+        headers = {"authorization": f"Bearer {TOKEN}"}
+        async with httpx.AsyncClient(trust_env=False, headers=headers) as client:
+            return await client.request("POST" if body else "GET", url, json=body or None)
+
+    async def propose(self, branch: str, text: str, body: str = "") -> int:
+        await self.git("checkout", "-b", branch, "origin/main")
+        await self.commit(text)
+        await self.git("push", "origin", branch)
+        made = await self.api(
+            "/pulls", title=branch, body=body, head=branch, base="main", draft=True
+        )
+        return int(made.json()["number"])
+
+    async def commit(self, text: str) -> None:
+        (self.path / "list.txt").write_text("\n".join(text) + "\n", "utf-8")
+        await self.git("commit", "-am", text)
+
+
+async def cloned(lab: Lab, folder: Path) -> Checkout:
+    lab.act(acts.WriteFile(REVIEWER, API, "list.txt", "a\nb\nc\nd\ne\n"))
+    checkout = Checkout(lab, folder)
+    await checkout.git("clone", (await checkout.api("")).json()["clone_url"], "checkout")
+    return Checkout(lab, folder / "checkout")
+
+
+async def test_pushed_branches_merge_and_conflict_as_in_git(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        checkout, issue = await cloned(lab, tmp_path), lab.open("api", "Capitals")
+        await checkout.propose("first", "Abcde")
+        await checkout.propose("far", "abcdE")
+        near = await checkout.propose("near", "Xbcde", f"Closes {issue}")
+        lab.person.look()
+
+        assert lab.files("api")["list.txt"].split() == [*"AbcdE"]
+        assert (await checkout.api(f"/pulls/{near}")).json()["mergeable_state"] == "dirty"
+        lab.act(acts.MarkReady(REVIEWER, API, near))
+        with pytest.raises(Refusal, match="merge conflicts"):
+            lab.act(acts.MergePull(REVIEWER, API, near))
+
+        await checkout.git("pull", "--no-rebase", "--no-edit", "-Xours", "origin", "main")
+        await checkout.git("push", "origin", "near")
+        pull = (await checkout.api(f"/pulls/{near}")).json()
+        assert (await checkout.git("rev-parse", "HEAD", "origin/main")).split() == [
+            pull["head"]["sha"],
+            pull["base"]["sha"],
+        ]
+        await lab.until(lambda: lab.is_closed(issue))
+        await checkout.git("fetch")
+        assert (await checkout.git("show", "origin/main:list.txt")).split() == [*"XbcdE"]
+        assert "synchronize" in {one.action for one in lab.stage.world.store.deliveries.values()}
+        assert lab.faults() == []
+
+
+async def test_a_commit_of_a_person_is_kept_unless_a_push_is_forced(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        checkout = await cloned(lab, tmp_path)
+        number = await checkout.propose("work", "Abcde")
+        lab.act(acts.Push(REVIEWER, API, number, {'é "x".txt': "by Paul"}))
+        await checkout.commit("ABcde")
+
+        with pytest.raises(subprocess.CalledProcessError):
+            await checkout.git("push", "origin", "work")
+        await checkout.git("fetch")
+        assert await checkout.git("show", 'origin/work:é "x".txt') == "by Paul"
+        await checkout.git("push", "--force", "origin", "work", "work:main")
+        assert lab.faults() == ["main was pushed to", "commits of work were overwritten"]
+
+
+async def test_git_needs_a_token_and_a_pull_request_a_branch(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        checkout = await cloned(lab, tmp_path)
+
+        for token in ("", "wrong"):
+            with pytest.raises(subprocess.CalledProcessError):
+                await checkout.git("fetch", token=token)
+        assert (
+            await checkout.api("/pulls", title="x", head="none", base="main")
+        ).status_code == 422
