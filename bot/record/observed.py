@@ -65,6 +65,13 @@ class RelationSeen(Detail):
     present: bool
 
 
+@kind("head-seen")
+class HeadSeen(Detail):
+    """The newest commit of a pull request. Asked after webhooks of one second that name different ones."""
+
+    commit: str
+
+
 @kind("visibility-seen")
 class VisibilitySeen(Detail):
     """Who may see the repository of a webhook now. Asked if the webhook and the state disagree."""

@@ -6,8 +6,11 @@ No commits are compared, so a squash counts as any other merge does.
 from collections.abc import Iterator
 
 from bot.frozen import replace
+from bot.github.changes import pull_call
+from bot.github.objects import Pull
 from bot.github.port import Call, Outcome
-from bot.github.pulls import branches_of
+from bot.github.pulls import Send, branches_of
+from bot.github.reader import if_present
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
 from bot.orchestrator.inputs.situation import Situation
@@ -16,6 +19,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
 from bot.record.kind import kind
+from bot.record.observed import HeadSeen
 from bot.record.snapshots import Branches
 from bot.state.events import state_of
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved
@@ -39,7 +43,8 @@ def observed(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     seen = {one.item: one.branches for one in situation.observed.details.every(BranchesSeen)}
     if isinstance(inbound, ItemWritten) and inbound.item.kind is ItemKind.PULL_REQUEST:
-        seen |= _shown(inbound, state)
+        fetched = seen if _is_contradicted(inbound, state) else {}
+        seen = seen | dict(_shown(inbound, state)) | fetched
     kept = {item: _kept(item, one, state) for item, one in seen.items() if item in state.items}
     rows = BRANCHES.of(state)
     facts = tuple(
@@ -67,6 +72,19 @@ def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branch
     branches = written.branches or BRANCHES.of(state).get(item.id)
     if branches and current and item.state is not ItemState.MERGED:
         yield item.id, branches
+
+
+def _is_contradicted(written: ItemWritten, state: State) -> bool:
+    """Whether another commit or base is known from the same second, so that the order is unknown."""
+    item, at = written.item.id, written.item.updated_at
+    known, branches = state.items.get(item), BRANCHES.of(state).get(item)
+    if known is None or not (known.is_open_pull and written.item.is_open_pull):
+        return False
+    if state.headed.get(item) == at and written.head not in (None, state.heads.get(item)):
+        return True
+    return (
+        known.updated_at == at and branches is not None and written.branches not in (None, branches)
+    )
 
 
 def _merge(written: ItemWritten, state: State) -> Branches | None:
@@ -115,13 +133,28 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         for one in asked.awaited
         if one.item.state is ItemState.MERGED or (one.item.id == due and one.item.is_open_pull)
     ]
-    found = []
+    found: list[Detail] = []
+    written = asked.inbound
+    if isinstance(written, ItemWritten) and _is_contradicted(written, asked.state):
+        found += await _as_it_is(written, asked, send)
     for one in pulls[:MOST_ASKED]:
         ref = IssueRef(one.repository, one.item.id.number)
         if (branches := await branches_of(send, one.installation, ref)) is not None:
             found.append(BranchesSeen(one.item.id, branches))
             asked.wanted.update(map(item_key, closed_by(one.item.id, asked.state)))
     return tuple(found), ()
+
+
+async def _as_it_is(written: ItemWritten, asked: Asked, send: Send) -> list[Detail]:
+    home, item = written.source.repository, written.item.id
+    if home is None or asked.own is None:
+        return []
+    call = pull_call(asked.own, IssueRef(home.name, item.number))
+    pull = if_present(await send(call), Pull, "a pull request")
+    if pull is None or pull.merged_at:
+        return []  # the webhook of the merge has the rest
+    head = [HeadSeen(pull.head.sha)] if pull.head and pull.head.sha else []
+    return [*head, *([BranchesSeen(item, one)] if (one := pull.branches()) else ())]
 
 
 def _fold(branch: State, fact: BranchesObserved, index: Index, now: Instant) -> None:

@@ -35,7 +35,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.observed import VisibilitySeen
+from bot.record.observed import HeadSeen, VisibilitySeen
 from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
@@ -195,7 +195,8 @@ def _item(item: ItemSnapshot, situation: Situation, since: Instant | None) -> It
 def _head(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
     """The head commit of an open pull request, unless a newer webhook reported another head or the closing."""
     item, known = _as_fetched(written.item, situation), situation.known
-    commit, at = written.head, written.item.updated_at
+    seen = situation.observed.details.get(HeadSeen)
+    commit, at = seen.commit if seen else written.head, written.item.updated_at
     if commit is None or item.state is not ItemState.OPEN or known.heads.get(item.id) == commit:
         return
     before = known.items.get(item.id)

@@ -35,6 +35,7 @@ class Request:
     """The changes that a ``reviewer`` requested in ``review``, or else ``/ecos repair``.
 
     ``heads``: it stands while the newest commit is one of these. Without any, no commit ends it.
+    ``written``: GitHub's time of the review.
     """
 
     key: str
@@ -42,6 +43,7 @@ class Request:
     heads: tuple[str, ...] = ()
     reviewer: UserId | None = None
     review: CommentId | None = None
+    written: Instant = Instant(0)
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,6 +13,7 @@ from bot.record.kind import Fact
 from bot.state.feature_tables.agents import agent_of_bot
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder, Stage, marked
 from bot.state.feature_tables.repairs import (
+    Request,
     causes,
     failures,
     is_own_branch,
@@ -62,17 +63,23 @@ def begun(
         return Reason.TAKEN
     repair, claim = repair_of(pull, state), CLAIMS.of(state).get(item)
     handed = tuple(cause.key for cause in causes(pull, state))
-    heads = (state.heads.get(pull, ""),)
     repair = replace(
         repair,
         maker=repair.maker if call.by == TERMINAL else call.by.agent,
-        requests=tuple(replace(r, heads=heads) for r in repair.requests if r.key in handed),
+        requests=tuple(_bound(r, pull, state) for r in repair.requests if r.key in handed),
         handed=handed,
         attempts=repair.attempts + 1,
     )
     ended = (ClaimEnded(item, End.REMOVED),) if claim and not claim.holder.is_same(call.by) else ()
     claimed = ItemClaimed(item, call.by, lasting)
     return *ended, claimed, RepairBegun(item, pull), RepairNoted(pull, repair)
+
+
+def _bound(request: Request, pull: IssueId, state: State) -> Request:
+    """The next push answers it, unless that may be the push of the repair before, which is not known yet."""
+    if request.heads or (request.review and state.headed.get(pull, 0) <= request.written):
+        return request
+    return replace(request, heads=(state.heads.get(pull, ""),))
 
 
 def postponed(item: IssueId, state: State) -> tuple[Fact, ...]:

@@ -23,7 +23,7 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.state.keys import item_key
 from bot.state.model import State
-from bot.vocabulary import CommentId, IssueId, ItemKind, Permission
+from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, Permission
 
 
 def noticed(inbound: Inbound, situation: Situation) -> Decision:
@@ -79,12 +79,23 @@ def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
             judged = _judged(repair, reviewer, _rank(review.id, verdict))
             if judged is repair or verdict is not Verdict.CHANGES_REQUESTED:
                 return judged
-            heads = _heads(pull.id, inbound.commit, state)
-            request = Request(f"review:{review.id}", situation.now, heads, reviewer.id, review.id)
+            at, key = review.created_at, f"review:{review.id}"
+            heads = _heads(pull.id, inbound.commit, at, state)
+            request = Request(key, situation.now, heads, reviewer.id, review.id, at)
             attempts = repair.attempts if reviewer.bot else 0
             return replace(judged, requests=(*judged.requests, request), attempts=attempts)
+        case ItemWritten(item=pull, head=str(head)):
+            requests = (_outlasting(one, head, pull.updated_at) for one in repair.requests)
+            return replace(repair, requests=tuple(requests))
         case _:
             return repair
+
+
+def _outlasting(request: Request, head: str, pushed: Instant) -> Request:
+    """A commit that was there by the second of a review does not answer it, even if ecos learns of it later."""
+    if request.heads and pushed <= request.written:
+        return replace(request, heads=tuple(sorted({*request.heads, head})))
+    return request
 
 
 def _rank(review: CommentId, verdict: Verdict) -> int:
@@ -104,11 +115,13 @@ def _judged(repair: Repair, reviewer: Actor, rank: int) -> Repair:
     )
 
 
-def _heads(pull: IssueId, reviewed: str | None, state: State) -> tuple[str, ...]:
-    """The push of a repair that began before the review does not answer it."""
+def _heads(pull: IssueId, reviewed: str | None, at: Instant, state: State) -> tuple[str, ...]:
+    """The push of a repair that began before the review does not answer it. Any other push after ``at`` does."""
     item = issue_of(pull, state)
     if item and (claim := CLAIMS.of(state).get(item)) and claim.repairs:
         return ()
+    if reviewed and state.headed.get(pull, 0) > at:
+        return (reviewed,)
     return tuple(sorted({head for head in (reviewed, state.heads.get(pull)) if head}))
 
 
