@@ -17,8 +17,6 @@ _NAME = re.compile(
 _TOKEN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
 _SECRET = re.compile("KEY|TOKEN|SECRET|PASSWORD", re.IGNORECASE)
 _SHORTEST_SECRET = 8
-_GIT_SETTINGS = ("credential.helper", "core.askPass", "http.extraHeader")
-"""An empty value removes those of the user's configuration."""
 FIXED = {
     "TERM": "dumb",
     "NO_COLOR": "1",
@@ -28,9 +26,8 @@ FIXED = {
     "GIT_TERMINAL_PROMPT": "0",
     "GIT_SSH_COMMAND": "false",
     "GIT_EDITOR": "true",
-    "GIT_CONFIG_COUNT": str(len(_GIT_SETTINGS)),
-    **{f"GIT_CONFIG_KEY_{nth}": key for nth, key in enumerate(_GIT_SETTINGS)},
-    **{f"GIT_CONFIG_VALUE_{nth}": "" for nth in range(len(_GIT_SETTINGS))},
+    # As with `git -c`. GIT_CONFIG_VALUE_0 would be empty, and the shells of Windows drop empty variables.
+    "GIT_CONFIG_PARAMETERS": "'credential.helper=' 'core.askPass=' 'http.extraHeader='",
 }
 
 
@@ -67,5 +64,5 @@ def secrets_in(variables: Mapping[str, str]) -> list[str]:
     return [
         text
         for name, text in variables.items()
-        if _SECRET.search(name) and len(text) >= _SHORTEST_SECRET and name not in FIXED
+        if _SECRET.search(name) and len(text) >= _SHORTEST_SECRET
     ]

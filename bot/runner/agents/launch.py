@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import sys
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -80,19 +81,20 @@ class Job:
         return self.filled((*wrapper, *command), agent=agent)
 
     def filled(self, command: Command, *, agent: bool = False) -> Command:
+        """An argument with ``{variable}`` is repeated, and one with ``{dollars}`` may be left out; so is its option."""
         words: list[str] = []
         for word in command:
-            if "{variable}" in word:
-                words += (self._fill(word, name) for name in self._own(agent=agent))
-            elif "{dollars}" not in word or self.dollars is not None:
-                words.append(self._fill(word))
-            elif len(words) > 1 and words[-1].startswith("-") and not word.startswith("-"):
-                words.pop()  # the option whose value it is
+            names = [*self._own(agent=agent)] if "{variable}" in word else [""]
+            if "{dollars}" in word and self.dollars is None:
+                names = []
+            has_option = words and words[-1].startswith("-") and not word.startswith("-")
+            option = [words.pop()] if has_option else []
+            words += (one for name in names for one in (*option, self._fill(word, name)))
         return tuple(words)
 
     def resolved(self, command: Command) -> Command:
         """With the path of its program. Raises CannotStart."""
-        name, folders = command[0], os.get_exec_path(self.variables_for(agent=False))
+        name, folders = "".join(command[:1]), os.get_exec_path(self.variables_for(agent=False))
         program = find_command(name, [str(self.workspace)] if is_relative(name) else folders)
         if program is None and is_relative(name):
             raise NotInWorkspace(f"the repository has no program {quoted(name)}")
@@ -141,11 +143,14 @@ class Job:
 
     def _bubblewrap(self, shared: Shared) -> Iterator[str]:
         """The network stays: the agent needs its model and ecos."""
+        ecos = sys.base_prefix, sys.prefix, str(Path(__file__).parents[2])
+        home = Path(self._fill("~/"))
+        installed = [path for path in ecos if not home.is_relative_to(path)]
         yield from ("bwrap", "--unshare-all", "--share-net", "--die-with-parent")
         yield from ("--cap-drop", "ALL", "--proc", "/proc", "--dev", "/dev")
         yield from ("--tmpfs", "/tmp", "--setenv", "TMPDIR", "/tmp", "--dir", "~/")  # noqa: S108 its own
         for option, paths in (
-            ("--ro-bind-try", (*_SYSTEM, *shared.read, "{clone}")),
+            ("--ro-bind-try", dict.fromkeys((*_SYSTEM, *installed, *shared.read, "{clone}"))),
             ("--bind-try", shared.write),
             ("--bind", ("{workspace}", "{files}")),
         ):

@@ -8,7 +8,7 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
 
-from bot.config.document import Entry, Mistake, Mistakes, read_document
+from bot.config.document import Entry, Mistake, Mistakes, lost_number, read_document
 from bot.config.profiles import profile_in
 from bot.config.values import quoted
 from bot.errors import Misconfigured
@@ -183,6 +183,8 @@ def _argument(entry: Entry) -> str:
     text = entry.value
     if isinstance(text, dict) and [*text.values()] == [None]:
         text = f"{{{next(iter(text))}}}"  # a placeholder without quotes
+    elif text is None or (entry.node and lost_number(entry.node)):
+        raise entry.mistake('is missing or incomplete: quote it; "" is an empty text')
     elif not isinstance(text, str) or "\0" in text:
         raise entry.mistake("an argument is a text without NUL: quote it")
     elif text and getattr(entry.node, "style", "") is None:

@@ -6,12 +6,11 @@ cannot be written.
 
 import asyncio
 import os
-import shutil
 import time
 from asyncio.subprocess import PIPE
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
@@ -20,7 +19,7 @@ from bot.runner.agents.launch import CannotStart, Job, NotInWorkspace
 from bot.runner.agents.log import Log
 from bot.runner.agents.output import LONGEST_EVENT, READERS, Kind, Reader, Updates, cause_in
 from bot.runner.agents.profiles import Command
-from bot.system.files import remove_file
+from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private, make_private_folder
 from bot.system.process_tree import ProcessTree, end_marked
 from bot.system.tasks import cancel
@@ -32,6 +31,8 @@ if TYPE_CHECKING:
 _TICK = 0.5
 _ASLEEP = 60
 """Seconds. If a tick takes longer, the machine slept, and that time counts against no limit."""
+_LINGER = 30
+"""Seconds that an agent may stay silent after it has reported its end."""
 _DRAIN = 5
 _CLEANUP = 30
 _REPORTED: dict[Kind, str] = {
@@ -69,7 +70,8 @@ class Progress:
 
 async def run_agent(job: Job, prompt: str, progress: Progress) -> Ending:
     await end_leftovers(job)
-    shutil.rmtree(job.files, ignore_errors=True)  # an old report, or a link that an agent left
+    with suppress(PermissionError):  # a container wrote there as root
+        remove_tree(job.files)
     _make_folders(job)
     data = prompt.encode(errors="replace")
     remove_file(job.prompt_file)
@@ -233,11 +235,14 @@ class _Run:
                 self._measure()
                 if work.done():
                     return None
-                if self.silence and progress.seconds - progress.alive >= self.silence:
+                silent, reported = progress.seconds - progress.alive, self._reader.end
+                if self.silence and reported and silent >= min(self.silence, _LINGER):
+                    return reported, _REPORTED[reported]
+                if self.silence and silent >= self.silence:
                     return "silent", f"was silent for {_time(self.silence)}"
                 if self.timeout is not None and progress.seconds >= self.timeout:
                     return "limit", f"was stopped after {_time(self.timeout)}"
-                spent = None if self._reader.end else progress.dollars
+                spent = None if reported else progress.dollars
                 if self.dollars is not None and spent and spent >= self.dollars:
                     return "limit", f"was stopped after it had spent ${spent:.2f}"
         finally:

@@ -1,0 +1,55 @@
+"""A scripted agent on the SDK of ACP: ``acp_agent.py works|hangs|signed-out|quota|dies``."""
+
+import asyncio
+import os
+import sys
+from pathlib import Path
+from typing import Any, cast
+
+import acp
+from acp import schema
+
+HOW = sys.argv[-1]
+
+
+class Agent:
+    def on_connect(self, client: acp.Client) -> None:
+        self._client = client
+
+    async def initialize(self, **_: Any) -> schema.InitializeResponse:
+        return schema.InitializeResponse(protocol_version=1)
+
+    async def new_session(self, cwd: str, **_: Any) -> schema.NewSessionResponse:
+        if HOW == "signed-out":
+            raise acp.RequestError.auth_required()
+        self._folder = Path(cwd)
+        return schema.NewSessionResponse(session_id="s")
+
+    async def prompt(self, prompt: list[Any], **_: Any) -> schema.PromptResponse:
+        if HOW == "dies":
+            os._exit(3)
+        if HOW == "quota":
+            raise acp.RequestError.internal_error({"details": "Quota exceeded"})
+        for words in ("I wri", "te a file."):
+            chunk = schema.AgentMessageChunk(content=schema.TextContentBlock(text=words))
+            await self._client.session_update("s", chunk)
+        usage = schema.UsageUpdate(used=1, size=9, cost=schema.Cost(amount=0.25, currency="USD"))
+        await self._client.session_update("s", usage)
+        if HOW == "hangs":
+            await asyncio.Event().wait()
+        kinds: tuple[Any, ...] = "reject_once", "allow_always", "allow_once"
+        answer = await self._client.request_permission(
+            session_id="s",
+            tool_call=schema.ToolCallUpdate(tool_call_id="1", title="Write prompt.txt"),
+            options=[schema.PermissionOption(option_id=one, name=one, kind=one) for one in kinds],
+        )
+        if getattr(answer.outcome, "option_id", None) == "allow_once":
+            (self._folder / "prompt.txt").write_text(prompt[0].text, "utf-8")
+        return schema.PromptResponse(stop_reason="end_turn")
+
+    async def cancel(self, **_: Any) -> None:
+        """It is ended anyway."""
+
+
+if __name__ == "__main__":
+    asyncio.run(acp.run_agent(cast(acp.Agent, Agent())))

@@ -1,0 +1,52 @@
+"""Jobs for profiles that a test writes."""
+
+import json
+import os
+import sys
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import anyio
+
+from bot.runner.agents.launch import Job
+from bot.runner.agents.profiles import load_profile
+
+TOKEN = "the-token-of-this-issue"
+
+
+def python(script: str) -> list[str]:
+    return [sys.executable, "-S", "-c", script]
+
+
+def job_of(folder: Path, **profile: Any) -> Job:
+    (file := folder / "profiles.yml").write_text(json.dumps({"a": profile}), "utf-8")
+    for name in ("work", "clone", "home"):
+        (folder / name).mkdir(exist_ok=True)
+    return Job(
+        load_profile("a", file, {}),
+        "acme/api",
+        workspace=folder / "work",
+        clone=folder / "clone",
+        folder=folder / "own",
+        log=folder / "log",
+        environment={"PATH": os.environ["PATH"], "HOME": str(folder / "home")},
+        variables={"ECOS_TOKEN": TOKEN},
+    )
+
+
+def with_variables(job: Job, **variables: str) -> Job:
+    return replace(job, environment={**job.environment, **variables})
+
+
+def is_running(pid: int | str) -> bool:
+    try:
+        return Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()[0] != b"Z"
+    except OSError:
+        return False
+
+
+async def until(condition: Callable[[], object]) -> None:
+    while not condition():  # noqa: ASYNC110
+        await anyio.sleep(0.02)

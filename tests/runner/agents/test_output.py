@@ -1,0 +1,74 @@
+"""What is read from an agent's output. The events are written from the vendors' documentation, not recorded."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from bot.runner.agents import log
+from bot.runner.agents.output import READERS
+
+PRINTED = "FAILED: quota exceeded, not logged in"
+TOOL = {"type": "user", "message": {"content": [{"type": "tool_result", "content": PRINTED}]}}
+
+
+def result(**fields: object) -> dict[str, object]:
+    return {"type": "result", "subtype": "success"} | fields
+
+
+def failed(words: str) -> dict[str, object]:
+    return {"type": "turn.failed", "error": {"message": words}}
+
+
+@pytest.mark.parametrize(
+    ("kind", "events", "end", "dollars"),
+    [
+        ("claude", [TOOL, result(result=PRINTED, total_cost_usd=0.25)], "exited", 0.25),
+        ("claude", [TOOL, result(is_error=True, result="API Error: 500")], "crashed", None),
+        ("claude", [result(is_error=True, result="Invalid API key")], "sign-in", None),
+        ("claude", [{"type": "assistant", "error": "rate_limit"}, result(is_error=True)], "quota", None),
+        ("claude", [result(subtype="error_max_budget_usd", total_cost_usd=2)], "limit", 2),
+        ("claude", [result(total_cost_usd=cost) for cost in (-1, "1", float("inf"), 10**400)], "exited", None),
+        ("codex", [{"type": "error", "message": PRINTED}, {"type": "turn.completed"}], "exited", None),
+        ("codex", [failed("You've hit your usage limit.")], "quota", None),
+        ("codex", [failed("unexpected status 401 Unauthorized")], "sign-in", None),
+        ("gemini", [result(status="error", error={"message": "RESOURCE_EXHAUSTED"})], "quota", None),
+        ("text", [result(is_error=True, result=PRINTED)], None, None),
+    ],
+)  # fmt: skip
+def test_only_the_agents_own_report_counts(
+    kind: str, events: list[Any], end: str | None, dollars: float | None
+) -> None:
+    reader = READERS[kind](Path())
+    for line in ("a warning", "[" * 5_000, "[]", *map(json.dumps, events)):
+        reader.line(line)
+
+    assert (reader.end, reader.dollars) == (end, dollars)
+
+
+def test_events_are_logged_as_their_words() -> None:
+    reader = READERS["gemini"](Path())
+    parts = [{"type": "message", "content": one, "delta": True} for one in ("I re", "ad.\nThen")]
+    events = [{"type": "init"}, *parts, {"type": "tool_use", "parameters": {"command": "ls"}}]
+
+    assert [reader.line(json.dumps(one)) for one in events] == [None, None, "I read.", "Then\nls"]
+
+
+def test_a_log_has_no_escapes_and_no_secret(tmp_path: Path) -> None:
+    written = log.Log(tmp_path / "log", ["the-secret"])
+    last = written.add("\x1b]52;c;eA==\x07\x1b[31mé\x9b\ud800\r\nthe-\x1b[0msecret\x1b\n\n")
+    written.close()
+
+    assert (last, (tmp_path / "log").read_text("utf-8")) == ("***", "é\n***\n")
+
+
+def test_a_log_keeps_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(log, "HALF", 10)
+    written = log.Log(tmp_path / "log")
+    for number in range(1_000, 1_010):
+        written.add(str(number))
+    written.close()
+
+    kept = [path.read_text("utf-8").split() for path in sorted(tmp_path.iterdir())]
+    assert kept == [["1009"], ["1006", "1007", "1008"]]

@@ -1,0 +1,129 @@
+"""Profile files, and the commands that are made from them."""
+
+import re
+from dataclasses import replace
+from pathlib import Path
+from typing import get_args
+
+import pytest
+
+from bot.errors import Misconfigured
+from bot.features.claims.runs import arguments
+from bot.runner.agents import profiles
+from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.profiles import Profile, load_profile, load_profiles, own_profiles
+from tests.runner.agents.jobs import job_of, with_variables
+
+MANUAL = (Path(__file__).parents[3] / "docs/profiles.md").read_text("utf-8")
+
+
+def read(folder: Path, text: str) -> dict[str, Profile]:
+    (folder / "p.yml").write_text(text, "utf-8")
+    return load_profiles(folder / "p.yml", {})
+
+
+def test_a_profile_adds_to_the_one_that_it_extends(tmp_path: Path) -> None:
+    found = read(
+        tmp_path,
+        """
+claude:
+  test: [pytest, -q]
+  limits: {attempts: 2, dollars: 2.50}
+  repositories:
+    Acme/Web: {setup: [[npm, ci], [npm, run, build]], test: []}
+fast:
+  extends: claude
+  arguments: [--model, 4.50, no, {workspace}, " a "]
+  variables: [NPM_TOKEN]
+  limits: {attempts: 1}
+  skills: {python: 4}
+""",
+    )
+    fast = found["fast"]
+
+    assert (fast.command[0], fast.output, fast.skills) == ("claude", "claude", (("python", 4),))
+    assert fast.arguments == ("--model", "4.50", "no", "{workspace}", " a ")
+    assert {"ANTHROPIC_API_KEY", "NPM_TOKEN"} <= set(fast.variables)
+    assert (fast.limits, found["claude"].limits["attempts"]) == ({"attempts": 1, "dollars": 2.5}, 2)
+    assert (fast.test_for("acme/api"), fast.test_for("acme/WEB")) == ((("pytest", "-q"),), ())
+    assert fast.setup_for("acme/web") == (("npm", "ci"), ("npm", "run", "build"))
+
+
+MISTAKES = {
+    "test: pytest -q": "ecos uses no shell",
+    "tests: [pytest]": "did you mean test?",
+    "command: [./agent.sh]": "would be a file of the repository",
+    'arguments: ["{title}"]': "no text of an issue goes into a command",
+    'arguments: ["{promptfile}"]': "did you mean {prompt_file}?",
+    'setup: ["a\\0"]': "without NUL",
+    "environment: {A: }": "is missing",
+    "variables: [gh_token]": "no credential for GitHub",
+    "variables: [A=b]": "only the variable's name",
+    f"environment: {{A: ghp_{'a' * 36}}}": "no credential for GitHub",
+    "limits: {dollars: '2,50'}": "such as 5 or 2.50",
+    "limits: {slots: 51}": "at most 50 slots",
+    "silence: 10": "such as 30s",
+    "repositories: {web: {test: [x]}}": "with its owner",
+    "bubblewrap: {read: [bin]}": "whole path",
+    "extends: nobody": "must be one of claude",
+}
+
+
+def test_each_mistake_is_named_with_its_line(tmp_path: Path) -> None:
+    text = "".join(f"a{n}:\n  {row}\n" for n, row in enumerate(MISTAKES))
+
+    with pytest.raises(Misconfigured) as refused:
+        read(tmp_path, text)
+
+    said = str(refused.value).splitlines()
+    for nth, (line, words) in enumerate(zip(said, MISTAKES.values(), strict=True)):
+        assert f"p.yml, line {2 * nth + 2}: " in line
+        assert words in line
+    assert "ghp_" not in str(refused.value)
+
+
+def test_only_the_users_folder_is_searched(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "ecos").mkdir()
+    (tmp_path / "ecos/profiles.yml").write_text("mine: {extends: codex}", "utf-8")
+    monkeypatch.chdir(tmp_path)
+
+    assert own_profiles({"XDG_CONFIG_HOME": str(tmp_path)}) == ["mine"]
+    with pytest.raises(Misconfigured, match="there is no profile 'mine': take one of aider, "):
+        load_profile("mine", None, {"XDG_CONFIG_HOME": "."})
+
+
+def test_an_option_goes_and_comes_with_its_placeholder(tmp_path: Path) -> None:
+    command = ["a", "--most", "{dollars}", "-v", "--also={dollars}", "${id}", "~/x"]
+    job = job_of(tmp_path, command=command, wrapper=["box", "-e", "{variable}"])
+    rest = "${id}", f"{tmp_path}/home/x"
+
+    assert job.command()[-7:] == ("GIT_CONFIG_PARAMETERS", "-e", "ECOS_TOKEN", "a", "-v", *rest)
+    assert replace(job, dollars=0.001).command()[-6:-2] == ("--most", "0.01", "-v", "--also=0.01")
+    assert "ECOS_TOKEN" not in job.wrapped(("pytest",))
+
+
+def test_a_missing_program_is_named(tmp_path: Path) -> None:
+    with pytest.raises(CannotStart, match="needs the program no-such-agent, "):
+        job_of(tmp_path, command=["no-such-agent"]).check()
+
+
+@pytest.mark.parametrize("value", [f"github_pat_{'a' * 30}", "https://me:of-the-user@example.org"])
+def test_a_credential_is_refused_under_another_name(tmp_path: Path, value: str) -> None:
+    job = job_of(tmp_path, command=["true"], variables=["REGISTRY"])
+
+    with pytest.raises(CannotStart, match="REGISTRY holds a credential"):
+        with_variables(job, REGISTRY=value, GH_TOKEN="of-the-user").check()
+
+
+def test_the_limits_are_those_of_the_bot() -> None:
+    assert get_args(arguments.LimitName) == profiles.LIMITS
+    assert arguments.MOST_SLOTS == profiles.MOST_SLOTS
+
+
+def test_the_manual_has_valid_examples_and_names_everything(tmp_path: Path) -> None:
+    for example in re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL):
+        assert read(tmp_path, example)
+    placeholders = (f"{{{name}}}" for name in profiles.PLACEHOLDERS)
+    names = (*load_profiles(None, {}), *profiles._KEYS, *placeholders)
+
+    assert [name for name in names if f"`{name}`" not in MANUAL] == []

@@ -1,0 +1,229 @@
+"""Real programs under supervision. ``tests/systems/test_agents.py`` has what must hold on every system."""
+
+import asyncio
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.supervise import Progress, end_leftovers, run_agent, run_setup, run_tests
+from bot.system.keeper import MARK
+from tests.runner.agents.jobs import TOKEN, is_running, job_of, python, until, with_variables
+
+pytestmark = pytest.mark.anyio
+ACP_AGENT = [sys.executable, str(Path(__file__).with_name("acp_agent.py"))]
+
+
+def sh(script: str) -> list[str]:
+    return ["sh", "-c", script]
+
+
+@pytest.mark.parametrize(
+    ("script", "kind", "detail"),
+    [
+        ("echo 'quota exceeded' >&2", "exited", "the agent finished"),
+        ("echo 'quota exceeded'; exit 3", "crashed", "the agent exited with code 3"),
+        ("echo 'Error: not logged in' >&2; exit 1", "sign-in", "the agent is not signed in"),
+        ("kill -9 0", "crashed", "the agent exited with code 137"),
+    ],
+)
+async def test_how_an_agent_ended(tmp_path: Path, script: str, kind: str, detail: str) -> None:
+    ending = await run_agent(job_of(tmp_path, command=sh(script)), "x" * 500_000, Progress())
+
+    assert (ending.kind, ending.detail) == (kind, detail)
+
+
+async def test_silence_ends_an_agent_and_is_no_time_alive(tmp_path: Path) -> None:
+    progress = Progress()
+    ending = await run_agent(
+        job_of(tmp_path, command=["sleep", "1h"], silence="0.1s"), "", progress
+    )
+
+    assert (ending.kind, progress.alive < 0.1 <= progress.seconds) == ("silent", True)
+
+
+@pytest.mark.long
+async def test_output_without_an_end_of_line_is_life_until_the_time_is_over(tmp_path: Path) -> None:
+    job = job_of(tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s")
+
+    assert (await run_agent(replace(job, minutes=0.1), "", Progress())).kind == "limit"
+
+
+@pytest.mark.long
+async def test_an_agent_that_stays_after_its_result_has_finished(tmp_path: Path) -> None:
+    script = """echo '{"type": "result", "total_cost_usd": 3}'; sleep 1h"""
+    job, progress = job_of(tmp_path, command=sh(script), output="claude", silence="3s"), Progress()
+
+    assert (await run_agent(replace(job, dollars=3), "", progress)).kind == "exited"
+    assert progress.dollars == 3
+
+
+@pytest.mark.long
+async def test_a_stop_returns_only_when_those_that_ignore_it_are_gone(tmp_path: Path) -> None:
+    script = "trap '' TERM; (env -i setsid sleep 1h & echo $! $$); while :; do sleep 1; done"
+    progress = Progress()
+    task = asyncio.create_task(run_agent(job_of(tmp_path, command=sh(script)), "", progress))
+    await until(lambda: progress.line)
+
+    while not task.done():
+        task.cancel()
+        await asyncio.sleep(0.05)
+
+    assert task.cancelled()
+    assert [is_running(pid) for pid in progress.line.split()] == [False, False]
+
+
+async def test_nothing_is_left_if_the_keeper_is_killed(tmp_path: Path) -> None:
+    job, progress = (
+        job_of(tmp_path, command=sh("setsid sleep 1h & echo $! $PPID; wait")),
+        Progress(),
+    )
+    task = asyncio.create_task(run_agent(job, "", progress))
+    await until(lambda: progress.line)
+    daemon, keeper = progress.line.split()
+
+    os.kill(int(keeper), signal.SIGKILL)
+
+    assert ((await task).kind, is_running(daemon)) == ("crashed", False)
+
+
+async def test_the_next_runner_ends_what_is_left_of_this_issue_only(tmp_path: Path) -> None:
+    job = job_of(tmp_path, command=["true"], cleanup=["touch", "{workspace}/{id}"])
+    job.folder.mkdir()
+    (job.folder / "running").touch()
+    left, other = [
+        await asyncio.create_subprocess_exec("sleep", "1h", env={MARK: mark})
+        for mark in (job.id, f"{job.id}0")
+    ]
+
+    await end_leftovers(job)
+
+    other.terminate()
+    assert (await left.wait(), await other.wait()) == (-signal.SIGKILL, -signal.SIGTERM)
+    assert (job.workspace / job.id).exists()
+
+
+async def test_a_program_that_cannot_run_is_a_fault_of_the_machine(tmp_path: Path) -> None:
+    (tmp_path / "agent").write_text("#!/no/such/interpreter\n", "utf-8")
+    (tmp_path / "agent").chmod(0o755)
+    progress = Progress(on_start=lambda: pytest.fail("it did not start"))
+
+    with pytest.raises(CannotStart, match="agent cannot be started"):
+        await run_agent(job_of(tmp_path, command=["{profiles}/agent"]), "", progress)
+
+
+async def test_commands_run_in_order_until_one_fails(tmp_path: Path) -> None:
+    steps = [
+        ["touch", "first"],
+        sh("echo not logged in $ECOS_TOKEN >&2; exit 2"),
+        ["touch", "last"],
+    ]
+    job = job_of(tmp_path, command=["true"], test=steps, setup=["./gone.sh"])
+
+    tests, setup = await run_tests(job), await run_setup(job)
+
+    assert (tests.kind, tests.detail) == ("crashed", "the test command exited with code 2")
+    assert tests.output.endswith("\nnot logged in")
+    assert [path.name for path in job.workspace.iterdir()] == ["first"]
+    assert (setup.kind, setup.output) == ("crashed", "the repository has no program './gone.sh'")
+
+
+async def test_an_agent_has_no_credential_of_the_user(tmp_path: Path) -> None:
+    asks_git = "printf 'protocol=https\\nhost=example.org\\n' | git credential fill"
+    job = job_of(tmp_path, command=sh(f"env | tee seen; {asks_git}"), variables=["MODEL_KEY"])
+    helper = (
+        '[credential "https://example.org"]\nhelper = "!echo username=a; echo password=secret-1 #"'
+    )
+    (tmp_path / "home/.gitconfig").write_text(helper, "utf-8")
+    names = "GH_TOKEN", "ECOS_TOKEN", "ECOS_DATA_DIR", "SSH_AUTH_SOCK", "AWS_SECRET_ACCESS_KEY"
+    job = with_variables(
+        job,
+        **dict.fromkeys(names, "secret-2"),
+        HTTPS_PROXY="http://me:secret-3@127.0.0.1",
+        MODEL_KEY="for-the-model",
+    )
+    plain = await asyncio.to_thread(subprocess.check_output, sh(asks_git), env=job.environment)
+
+    await run_agent(job, "", Progress())
+
+    seen, log = (path.read_text("utf-8") for path in (job.workspace / "seen", job.log))
+    assert b"password=secret-1" in plain
+    assert "secret-" not in seen + log
+    assert {f"ECOS_TOKEN={TOKEN}", "MODEL_KEY=for-the-model"} <= set(seen.splitlines())
+    assert {"ECOS_TOKEN=***", "MODEL_KEY=***"} <= set(log.splitlines())
+
+
+@pytest.mark.long
+async def test_a_flood_of_output_fills_no_disk(tmp_path: Path) -> None:
+    script = "print('x' * 40_000_000); print(('y' * 99 + '\\n') * 300_000, 'end')"
+    ending = await run_agent(job_of(tmp_path, command=python(script)), "", Progress())
+
+    assert ending.output.endswith(" end")
+    assert sum(os.stat(f"{tmp_path}/log{end}").st_size for end in ("", ".1")) < 10_200_000  # noqa: PTH116
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("how", "kind"),
+    [
+        ("works", "exited"),
+        ("hangs", "limit"),
+        ("signed-out", "sign-in"),
+        ("quota", "quota"),
+        ("dies", "crashed"),
+    ],
+)
+async def test_a_turn_over_acp(tmp_path: Path, how: str, kind: str) -> None:
+    job, progress = job_of(tmp_path, command=[*ACP_AGENT, how], acp=True), Progress()
+    job, prompt = replace(job, dollars=0.2 if how == "hangs" else 1), "é\n" * 200_000
+
+    ending = await run_agent(job, prompt, progress)
+
+    assert ending.kind == kind, ending.output
+    if how == "works":
+        assert (job.workspace / "prompt.txt").read_text("utf-8") == prompt
+        assert ("\nI write a file.\n" in ending.output, progress.dollars) == (True, 0.25)
+
+
+def test_the_sdk_of_acp_is_not_imported_for_other_agents() -> None:
+    script = "import sys, bot.runner.agents.supervise; sys.exit('acp' in sys.modules)"
+
+    assert subprocess.run([sys.executable, "-c", script], check=False).returncode == 0
+
+
+def has_bubblewrap() -> bool:
+    command = "bwrap", "--unshare-all", "--ro-bind", "/", "/", "--proc", "/proc", "true"
+    return bool(shutil.which("bwrap")) and not subprocess.run(command, check=False).returncode
+
+
+@pytest.mark.long
+async def test_bubblewrap_hides_the_users_files_from_all_commands(tmp_path: Path) -> None:
+    if not has_bubblewrap():
+        pytest.skip("needs bubblewrap")
+    script = """
+import json, os, sys
+def may(path, mode):
+    try: return bool(open(os.path.expanduser(path), mode))
+    except OSError: return False
+paths = "~/.netrc", "~/tools/a", "~/cache/a", "../clone/a", "../log", "../own/running", "a"
+print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+")]))
+"""
+    command, shared = python(script), {"read": ["~/tools"], "write": ["~/cache", "~/missing"]}
+    job = job_of(tmp_path, command=command, setup=command, test=command, bubblewrap=shared)
+    for name in ("home/.netrc", "home/tools/a", "home/cache/a", "clone/a", "work/a"):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).touch()
+
+    for ending in await run_setup(job), await run_agent(job, "", Progress()), await run_tests(job):
+        readable, writable = json.loads(ending.output.splitlines()[-1])
+        assert readable == ["~/tools/a", "~/cache/a", "../clone/a", "a"]
+        assert writable == ["~/cache/a", "a"]
+    with pytest.raises(CannotStart, match="exists inside the wrapper"):
+        await run_agent(job_of(tmp_path, command=["missing"], bubblewrap=True), "", Progress())
