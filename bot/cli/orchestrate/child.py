@@ -1,11 +1,12 @@
-"""One member's process: starts it, asks for its status, and restarts it."""
+"""The processes of members and runners: starts them, watches them, and restarts them."""
 
 import asyncio
 import os
 import shutil
 import sys
 import time
-from collections.abc import Callable, Mapping
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -38,40 +39,20 @@ def logs_in(data: Path) -> Path:
     return data / "logs"
 
 
-class Child:
-    """``status``: its last answer, while it answers. ``fault``: why it is not restarted.
-
-    Without ``shared``, it gets no socket, and makes its own token.
-    """
+class Kept(ABC):
+    """An ``ecos`` process that is restarted when it dies. ``fault``: why it is not."""
 
     def __init__(
-        self,
-        name: str,
-        environment: Mapping[str, str],
-        shared: Shared | None,
-        say: Callable[[str], None],
-        command: str = "serve",
+        self, name: str, environment: Mapping[str, str], log: Path, say: Callable[[str], None]
     ) -> None:
-        data = data_dir(environment)
-        local = LocalGroup(local_group_in(data))
-        self.name = name
-        self.status: GroupStatus | None = None
+        self.name, self.environment = name, environment
         self.fault: str | None = None
-        self._folder, self._file = local.folder(name), local.files.file(name)
-        own = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
-        self.environment = {**environment, **own}
-        self._log = logs_in(data) / f"{name}.log"
-        self._shared, self._say, self._command = shared, say, command
+        self._log, self._say = log, say
         self._process: ChildProcess | None = None
 
     @property
     def runs(self) -> bool:
         return self._process is not None and self._process.returncode is None
-
-    @property
-    def up(self) -> bool:
-        rows = self.status.members if self.status else ()
-        return any(row.name == self.name and row.role in UP for row in rows)
 
     async def keep(self, client: httpx.AsyncClient) -> None:
         """Until it has a ``fault``. Cancelling leaves the process running."""
@@ -94,6 +75,70 @@ class Child:
             await asyncio.sleep(pause)
             pause = min(2 * pause, LONGEST_PAUSE_S)
 
+    async def stop(self) -> None:
+        if self._process is not None:
+            await self._process.stop(STOP_S)
+
+    def kill(self) -> None:
+        if self._process is not None:
+            self._process.kill()
+
+    @abstractmethod
+    async def _start(self) -> ChildProcess: ...
+
+    @abstractmethod
+    async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+        """Returns its exit code."""
+
+    async def _spawn(self, *words: str, sockets: Sequence[int] = ()) -> ChildProcess:
+        self._log.parent.mkdir(mode=0o700, exist_ok=True)
+        make_private(self._log)
+        safe = () if Path.cwd() == _HERE else ("-P",)  # another `bot` may be in this folder
+        command = sys.executable, *safe, "-m", "bot", *words
+        with self._log.open("ab") as log:
+            process = ChildProcess(command, self.environment, None, log, log, descriptors=sockets)
+            self._process = await process.start()
+        return process
+
+    def _rotate(self) -> None:
+        with suppress(OSError):  # the next look tries again
+            if self._log.stat().st_size > LOG_BYTES:
+                shutil.copy(self._log, f"{self._log}.1")
+                os.truncate(self._log, 0)
+
+    def _last_line(self) -> str:
+        with suppress(OSError, IndexError):
+            return self._log.read_bytes()[-2_000:].decode(errors="replace").splitlines()[-1]
+        return f"see {self._log}"
+
+
+class Child(Kept):
+    """A member. ``status``: its last answer, while it answers.
+
+    Without ``shared``, it gets no socket, and makes its own token.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        environment: Mapping[str, str],
+        shared: Shared | None,
+        say: Callable[[str], None],
+        command: str = "serve",
+    ) -> None:
+        data = data_dir(environment)
+        local = LocalGroup(local_group_in(data))
+        self.status: GroupStatus | None = None
+        self._folder, self._file = local.folder(name), local.files.file(name)
+        own = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
+        super().__init__(name, {**environment, **own}, logs_in(data) / f"{name}.log", say)
+        self._shared, self._command = shared, command
+
+    @property
+    def up(self) -> bool:
+        rows = self.status.members if self.status else ()
+        return any(row.name == self.name and row.role in UP for row in rows)
+
     async def ask(self, client: httpx.AsyncClient, what: str) -> GroupStatus | None:
         """At its own address. None if it does not answer."""
         with suppress(httpx.HTTPError, Outage, Misconfigured, ValueError):
@@ -104,33 +149,22 @@ class Child:
         return None
 
     async def stop(self) -> None:
-        if self._process is not None:
-            await self._process.stop(STOP_S)
-            self.status = None
-
-    def kill(self) -> None:
-        if self._process is not None:
-            self._process.kill()
+        await super().stop()
+        self.status = None
 
     async def _start(self) -> ChildProcess:
-        for path in (self._folder, self._log.parent):
-            path.mkdir(mode=0o700, exist_ok=True)
+        self._folder.mkdir(mode=0o700, exist_ok=True)
         address_in(self._folder).unlink(missing_ok=True)
-        make_private(self._log)
         shared = self._shared
         given = (shared.listening, shared.dashboard) if shared else ()
         sockets = [one.fileno() for one in given if one]
-        safe = () if Path.cwd() == _HERE else ("-P",)  # another `bot` may be in this folder
         options = [f"--shared={one}" for one in sockets] or ["--child"]
-        words = sys.executable, *safe, "-m", "bot", self._command, f"--group={self._file}", *options
-        with self._log.open("ab") as log:
-            process = ChildProcess(words, self.environment, None, log, log, descriptors=sockets)
-            self._process = await process.start()
+        process = await self._spawn(self._command, f"--group={self._file}", *options, sockets=sockets)
         process.write(shared.token.encode() if shared else b"")
-        return self._process
+        return process
 
     async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
-        """Returns its exit code. A start may take any time: the ledger may be large."""
+        """A start may take any time: the ledger may be large."""
         silent, announced = 0, False
         while (code := process.returncode) is None:
             began = time.monotonic()
@@ -151,13 +185,29 @@ class Child:
         await self.stop()
         return code
 
-    def _rotate(self) -> None:
-        with suppress(OSError):  # the next look tries again
-            if self._log.stat().st_size > LOG_BYTES:
-                shutil.copy(self._log, f"{self._log}.1")
-                os.truncate(self._log, 0)
 
-    def _last_line(self) -> str:
-        with suppress(OSError, IndexError):
-            return self._log.read_bytes()[-2_000:].decode(errors="replace").splitlines()[-1]
-        return f"see {self._log}"
+class RunnerChild(Kept):
+    """``ecos run`` with ``profile``. It finds the group by the data folder, and acts as the profile's agent."""
+
+    def __init__(
+        self, profile: str, environment: Mapping[str, str], say: Callable[[str], None]
+    ) -> None:
+        kept = {k: v for k, v in environment.items() if k not in ("ECOS_URL", "ECOS_TOKEN")}
+        log = logs_in(data_dir(environment)) / "runners" / f"{profile}.log"
+        super().__init__(f"the runner of {profile}", kept, log, say)
+        self._profile = profile
+
+    async def keep(self, client: httpx.AsyncClient) -> None:
+        await super().keep(client)
+        self._say(f"{self.name} is not restarted: {self.fault}")
+
+    async def _start(self) -> ChildProcess:
+        return await self._spawn("run", f"--agent={self._profile}", "--child")
+
+    async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+        self._say(f"{self.name} is started (pid {process.pid})")
+        while (code := process.returncode) is None:
+            self._rotate()
+            await asyncio.sleep(LOOK_S)
+        await self.stop()
+        return code

@@ -37,6 +37,7 @@ from bot.config.settings import read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
+from bot.runner.agents.profiles import own_profiles
 from bot.system.terminal import WINDOWS
 
 if TYPE_CHECKING:
@@ -80,8 +81,9 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     """Run a group of replicas on this machine, until SIGTERM or Ctrl-C.
 
     Each agent is an `ecos serve` process, which is restarted when it dies. It takes first the jobs of the repository
-    with its name. With pbft, 4 to 7 agents only decide, and an `ecos executor` does the rest. The settings are
-    those of `ecos serve`. Beside a running `ecos demo`, and without an App, the group gets a simulated GitHub.
+    with its name. If your own profiles file has that name, `ecos run --agent NAME` is kept running too. With pbft, 4 to
+    7 agents only decide, and an `ecos executor` does the rest. The settings are those of `ecos serve`. Beside a
+    running `ecos demo`, and without an App, the group gets a simulated GitHub, and no runners.
     See docs/machines.md#on-one-machine.
     """
     if WINDOWS:
@@ -131,6 +133,7 @@ def _run(
 ) -> None:
     settings = read_settings(environment, load_key)
     data = settings.data_dir
+    profiles = {} if github else {name.lower(): name for name in own_profiles(environment)}
     with ExitStack() as stack:
         if existed := data.is_dir():
             stack.enter_context(folder.locked(data))
@@ -156,6 +159,8 @@ def _run(
         if own and pages:
             show(f"Dashboard {own.url or url_of(pages)}")
         show(f"Logs      {logs_in(data)}/NAME.log")
+        if running := [name for name in wanted.names or local.names() if name in profiles]:
+            show(f"Runners   {', '.join(running)}: see {logs_in(data)}/runners/NAME.log")
         if github:
             github.box.webhook_url = f"{url_of(listening)}/webhooks"
             show(github.advice())
@@ -163,9 +168,9 @@ def _run(
         stack.callback(address_in(data).unlink, missing_ok=True)
         shared = Shared(listening, operator_token(data), pages)
         if wanted.pbft:
-            runner.run(PbftSupervisor(environment, shared, wanted.names).run())
+            runner.run(PbftSupervisor(environment, shared, wanted.names).run(profiles))
         else:
-            runner.run(Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run())
+            runner.run(Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run(profiles))
 
 
 def _continued(data: Path, wanted: _Wanted) -> _Wanted:

@@ -1,4 +1,4 @@
-"""Keeps one process for each member that the group's log names, and prints what changes."""
+"""Keeps one process for each member that the group's log names, and its runner, and prints what changes."""
 
 import asyncio
 import shutil
@@ -11,7 +11,7 @@ import httpx
 from bot.api.server import url_of
 from bot.cli.admin import group
 from bot.cli.client import local_bot
-from bot.cli.orchestrate.child import Child
+from bot.cli.orchestrate.child import Child, RunnerChild
 from bot.cli.orchestrate.folder import most
 from bot.cli.output.formatting import show
 from bot.cluster.group.local import LocalGroup, Shared, local_seats
@@ -48,19 +48,25 @@ class Supervisor:
         self._local = LocalGroup(local_group_in(self._data))
         self._children: dict[str, Child] = {}
         self._keeping: dict[str, asyncio.Task[None]] = {}
+        self._profiles: dict[str, str] = {}
+        self._runners: dict[str, tuple[RunnerChild, asyncio.Task[None]]] = {}
         self._tasks = asyncio.TaskGroup()
         self._client = httpx.AsyncClient(trust_env=False)
         self._told: dict[object, str] = {}
         self._address = ""
         self._led_at = time.monotonic()
 
-    async def run(self) -> None:
-        """Until a signal; a second one kills. Raises Misconfigured if too few members can start."""
+    async def run(self, profiles: Mapping[str, str]) -> None:
+        """Until a signal; a second one kills. Raises Misconfigured if too few members can start.
+
+        ``profiles``: by the name of the member that gets a runner with it.
+        """
+        self._profiles = dict(profiles)
         work = asyncio.create_task(self._work())
 
         def signalled() -> None:
             if not work.cancel():
-                for child in self._children.values():
+                for child in (*self._children.values(), *(one for one, _ in self._runners.values())):
                     child.kill()
 
         on_stop_signal(signalled)
@@ -70,6 +76,8 @@ class Supervisor:
         except ExceptionGroup as failed:
             raise failed.exceptions[0] from None
         finally:
+            # Runners give their claims back, which needs the group.
+            await asyncio.gather(*(runner.stop() for runner, _ in self._runners.values()))
             if writer := self._writer():  # first, since it needs a quorum to record its last writes
                 await writer.stop()
             await asyncio.gather(*(child.stop() for child in self._children.values()))
@@ -83,6 +91,7 @@ class Supervisor:
             while True:
                 try:
                     await self._round()
+                    self._start_runners()
                 except OSError as error:
                     self._say_once("disk", f"{self._data} cannot be written: {error.strerror}")
                 await asyncio.sleep(ROUND_S)
@@ -131,7 +140,20 @@ class Supervisor:
         child = self._children[name] = self._child(name)
         self._keeping[name] = self._tasks.create_task(child.keep(self._client))
 
+    def _start_runners(self) -> None:
+        """Once the group acts. A member that is about to be removed gets none."""
+        names = (self._profiles.keys() & self._children.keys()) - self._runners.keys()
+        if names and (writer := self._writer()) and writer.status and writer.status.acting:
+            for name in sorted(names.intersection(self._wanted or names)):
+                runner = RunnerChild(self._profiles[name], self._environment, self._say)
+                self._runners[name] = runner, self._tasks.create_task(runner.keep(self._client))
+
     async def _delete(self, name: str) -> None:
+        if name in self._runners:
+            runner, keeping = self._runners[name]
+            keeping.cancel()
+            await runner.stop()
+            del self._runners[name]
         self._keeping[name].cancel()
         await self._children[name].stop()
         self._local.files.discard(name)
