@@ -13,6 +13,7 @@ from bot.features.claims.performance.report import (
     AIM,
     CREWS,
     ENOUGH,
+    RUNNER,
     WORK,
     Figure,
     Values,
@@ -29,7 +30,7 @@ OPTIONS = (
         ["--metrics"],
         default="coordination-efficiency",
         metavar="NAME,…",
-        help="coordination-efficiency (all), work, crews, or single columns.",
+        help="coordination-efficiency (all), work, runner, crews, or single columns.",
     ),
     click.Option(["--since"], metavar="TIME", help="Only since then, such as 2026-11-05 or 7d."),
 )
@@ -85,8 +86,12 @@ def _lines(
     result: Mapping[str, Any], figures: Sequence[Figure], worked: int, claimed: bool
 ) -> Iterator[str]:
     yield f"From {when(result['since'])} to the log's last entry at {when(result['until'])}. A dash means no data."
+    if any(one not in RUNNER for one in figures) and not _has_data(
+        result["all"], [one for one in figures if one in RUNNER]
+    ):
+        figures = [one for one in figures if one not in RUNNER]
     rows = result["workers"] | {f"team {name}": one for name, one in result["teams"].items()}
-    for title, group in (("Work", WORK), ("Crews", CREWS)):
+    for title, group in (("Work", WORK), ("Runner", RUNNER), ("Crews", CREWS)):
         if shown := [one for one in figures if one in group]:
             active = {name: row for name, row in rows.items() if _has_data(row, shown)}
             yield ""
@@ -106,7 +111,8 @@ def _lines(
     elif share is not None:
         yield f"\nThe aim for unblocked work is {'met' if share > AIM else 'not met'}."
     yield ""
-    yield from (f"{one.name:<10} {one.definition}" for one in figures)
+    width = max(10, *(len(one.name) for one in figures))
+    yield from (f"{one.name:<{width}} {one.definition}" for one in figures)
 
 
 def _has_data(row: Values, figures: Sequence[Figure]) -> bool:
@@ -131,4 +137,5 @@ def _cell(value: float | None, figure: Figure) -> str:
     if figure.unit == "ms":
         unit = next((name for name, size in UNITS.items() if value >= size), "s")
         return f"{value / UNITS[unit]:,.1f}{unit}"
-    return f"{value:.1%}" if figure.unit == "share" else f"{value:,}"
+    forms = {"share": "{:.1%}", "dollars": "${:,.2f}", "ratio": "{:,.2f}", "count": "{:,}"}
+    return forms[figure.unit].format(value)

@@ -7,14 +7,14 @@ from typing import Literal
 
 from bot.errors import UserMistake
 from bot.features.claims.performance.samples import Sample, Samples
+from bot.features.claims.performance.slots import plan_work
 from bot.frozen import dataclass
+from bot.state.feature_tables.attempts import DOLLAR
 from bot.state.repo_settings import masters
 from bot.vocabulary import HOUR, IssueId
-from bot.work.graph import reached
-from bot.work.status import for_readers
 
 AIM = 0.8
-"""The target share of time on unblocked work."""
+"""The target for utilization, and for the share of time on unblocked work."""
 ENOUGH = HOUR
 """The minimum working time for comparing with the target."""
 
@@ -27,7 +27,7 @@ Values = dict[str, float | None]
 class Figure:
     name: str
     definition: str
-    unit: Literal["count", "ms", "share"]
+    unit: Literal["count", "ms", "share", "ratio", "dollars"]
     value: Callable[[Measured], float | None]
 
 
@@ -52,8 +52,12 @@ def _time(name: str, definition: str, of: str, how: Callable[[Sequence[int]], fl
     )
 
 
-def _share(found: Measured) -> float | None:
-    return sum(found["unblocked"]) / sum(found["worked"]) if any(found["worked"]) else None
+def _ratio(part: float, whole: float) -> float | None:
+    return part / whole if whole else None
+
+
+def _dollars(found: Measured, among: int = 1) -> float | None:
+    return _ratio(sum(found["cost"]) / DOLLAR, among) if found["cost"] else None
 
 
 WORK = (
@@ -83,7 +87,36 @@ WORK = (
         "unblocked",
         f"share of the time worked without an open blocker or part; the aim is over {AIM:.0%}",
         "share",
-        _share,
+        lambda found: _ratio(sum(found["unblocked"]), sum(found["worked"])),
+    ),
+)
+RUNNER = (
+    _count("attempts", "attempts of `ecos run` that ended, repairs included", "attempts"),
+    _count("issues", "issues with such an attempt", "attempts", _distinct),
+    Figure(
+        "merged",
+        "share of these issues whose pull request was merged",
+        "share",
+        lambda found: _ratio(_distinct(found["merged"]), _distinct(found["issues"])),
+    ),
+    Figure(
+        "utilization",
+        f"time with a live agent, of the slot time during which work was ready; the aim is over {AIM:.0%}",
+        "share",
+        lambda found: _ratio(sum(found["live"]), sum(found["slot-time"])),
+    ),
+    Figure("cost", "what agents reported, or were charged in its place", "dollars", _dollars),
+    Figure(
+        "attempts-per-merge",
+        "all attempts, for each merged issue",
+        "ratio",
+        lambda found: _ratio(sum(found["attempts"]), _distinct(found["merged"])),
+    ),
+    Figure(
+        "cost-per-merge",
+        "all cost, failed attempts included, for each merged issue",
+        "dollars",
+        lambda found: _dollars(found, _distinct(found["merged"])),
     ),
 )
 CREWS = (
@@ -97,11 +130,13 @@ CREWS = (
     ),
     _count("rejected", "drafts that a person rejected; they count for whoever asked", "drafts"),
 )
+FIGURES = (*WORK, *RUNNER, *CREWS)
 METRICS = {
-    "coordination-efficiency": (*WORK, *CREWS),
+    "coordination-efficiency": FIGURES,
     "work": WORK,
+    "runner": RUNNER,
     "crews": CREWS,
-    **{one.name: (one,) for one in (*WORK, *CREWS)},
+    **{one.name: (one,) for one in FIGURES},
 }
 
 
@@ -111,7 +146,7 @@ def figures_named(words: str) -> list[Figure]:
     for name in names:
         if name not in METRICS:
             raise UserMistake(f"--metrics: {name!r} is no metric; choose from {', '.join(METRICS)}")
-    return [one for one in (*WORK, *CREWS) if any(one in METRICS[name] for name in names)]
+    return [one for one in FIGURES if any(one in METRICS[name] for name in names)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,16 +162,11 @@ class Report:
 
 def report(samples: Samples, figures: Sequence[Figure], issue: IssueId | None = None) -> Report:
     """A team's work is what its master issue waits or waited for, by the links at the end of the log."""
-    state = samples.state
-    work, found = for_readers(state, None), defaultdict[IssueId, list[Sample]](list)
-
-    def before(item: IssueId) -> Iterable[IssueId]:
-        return *work.work_of(item), *work.needs(item)
-
+    state, found = samples.state, defaultdict[IssueId, list[Sample]](list)
     for item, some in samples.found.items():
         found[state.moved.get(item, item)] += some
     teams = {
-        plan: [one for item in (plan, *reached(plan, before)) for one in found[item]]
+        plan: [one for item in plan_work(plan, state) for one in found[item]]
         for plan in ([issue] if issue else sorted(masters(state)))
     }
     every = teams[issue] if issue else [one for some in found.values() for one in some]

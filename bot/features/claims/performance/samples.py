@@ -2,11 +2,13 @@
 
 from collections import defaultdict
 from collections.abc import Iterable
+from itertools import chain
 
 from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.performance.progress import FINISHED, NO_WORK, Progress, Status
+from bot.features.claims.performance.slots import Slots
 from bot.features.drafts import facts as drafts
 from bot.features.drafts.inbounds import BRIEF
 from bot.orchestrator.inputs.command_answer import OPERATOR
@@ -22,13 +24,14 @@ from bot.state.feature_tables.claims import TERMINAL
 from bot.state.fold.evolve import holds
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId
+from bot.work.changes import touched
 from bot.work.status import is_dropped
 
 UNASKED = "(unasked)"
 """In place of a worker, for the drafts that ecos began by itself."""
 
 Sample = tuple[str, str, int]
-"""The worker, what was measured, and the value. For ``claims`` and ``finished``, the value identifies the issue."""
+"""The worker, what was measured, and the value. Where issues are counted once, the value identifies the issue."""
 
 
 class Samples:
@@ -40,6 +43,7 @@ class Samples:
         self.claimed: dict[IssueId, int] = {}
         self._now = Instant(0)
         self._progress = Progress()
+        self._slots = Slots(self._progress, since)
         self._inbounds: dict[str, Inbound] = {}
         self._changed: dict[IssueId, Instant] = {}
         self._finishers: dict[IssueId, tuple[str, ...]] = {}
@@ -51,6 +55,8 @@ class Samples:
             self._read(committed)
         for item, status in self._progress.status.items():
             self._time(item, status)
+        for item, profile, what, value in self._slots.measured():
+            self.found[item].append((profile, what, value))
 
     @property
     def state(self) -> State:
@@ -75,8 +81,12 @@ class Samples:
                 self._decided(payload, self._inbounds.pop(cause))
             case _:
                 pass
-        for change in self._progress.fold(committed, payload):
-            self._change(*change)
+        self._slots.wait(self._now)
+        changed = []
+        for item, before, after in self._progress.fold(committed, payload):
+            self._change(item, before, after)
+            changed.append(item)
+        self._slots.folded(chain(changed, touched(state, payload)))
 
     def _change(self, item: IssueId, before: Status, after: Status) -> None:
         self._time(item, before)

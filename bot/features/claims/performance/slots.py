@@ -1,0 +1,204 @@
+"""Follows the slots of runners through the log: when they held an attempt, and when work was ready for them.
+
+Slot time is the time of each attempt, and the time in which a slot was free while a ready issue was left for it.
+"""
+
+from collections.abc import Callable, Collection, Iterable, Iterator
+from dataclasses import dataclass, field, replace
+
+from bot.features.claims.barriers import policy_barrier, required_skills, skill_names
+from bot.features.claims.performance.progress import NO_WORK, Progress
+from bot.record.clients import NOT_STARTED, Ending
+from bot.state.feature_tables.agents import agent_named, repositories_of
+from bot.state.feature_tables.approvals import approval_of
+from bot.state.feature_tables.attempts import (
+    ACCOUNTS,
+    AGENT_RUNS,
+    Account,
+    Attempt,
+    Booking,
+    need_of,
+)
+from bot.state.model import State
+from bot.text.skills import digest
+from bot.vocabulary import Index, Instant, IssueId, ItemState, RepoId, UserId
+from bot.work.graph import reached
+from bot.work.status import for_readers
+
+GONE = 300_000
+"""A runner that has no attempt for longer is taken to have been off, since its last one."""
+RESCAN = 60_000
+"""How old the list of a runner's repositories and of its plan's work may be."""
+
+Measured = tuple[IssueId, str, str, int]
+"""The issue, the profile, what was measured, and the value."""
+Aim = tuple[IssueId | None, Collection[str]]
+"""A runner's plan and skills."""
+
+
+@dataclass(slots=True)
+class _Runner:
+    """``ready``: the issues that it could take. ``unsure``: free slot time that counts if it starts another attempt."""
+
+    profile: str
+    slots: int = 0
+    busy: int = 0
+    seen: Instant = Instant(0)
+    aim: Aim | None = None
+    scanned: Instant = Instant(0)
+    wants: Callable[[IssueId], bool] = lambda _: False
+    ready: dict[IssueId, None] = field(default_factory=dict)
+    unsure: list[Measured] = field(default_factory=list)
+
+
+def plan_work(plan: IssueId, state: State) -> tuple[IssueId, ...]:
+    """``plan``, and what it waits or waited for."""
+    work = for_readers(state, None)
+    return plan, *reached(plan, lambda item: (*work.work_of(item), *work.needs(item)))
+
+
+class Slots:
+    """The log lacks the rights of authors. So an issue is for runners if it is approved, or its author's was taken."""
+
+    def __init__(self, progress: Progress, since: Instant) -> None:
+        self._progress, self._since, self._now = progress, since, since
+        self._found: list[Measured] = []
+        self._ended: list[tuple[IssueId, Attempt]] = []
+        self._runners: dict[tuple[str, str], _Runner] = {}
+        self._accounts: dict[str, Account] = {}
+        self._running: dict[Index, tuple[Booking, Attempt]] = {}
+        self._aims: dict[IssueId, Aim] = {}
+        self._trusted: set[tuple[RepoId, UserId]] = set()
+
+    def aim(self, item: IssueId, aim: Aim) -> None:
+        """Before the entry with which an attempt at ``item`` begins."""
+        self._aims[item] = aim
+
+    def wait(self, now: Instant) -> None:
+        """Count the free slots up to ``now``. A ready issue keeps only one slot waiting."""
+        spent, self._now = now - max(self._now, self._since), now
+        given = set[IssueId]()
+        for key, runner in [*self._runners.items()]:
+            if not runner.busy and now - runner.seen > GONE:
+                del self._runners[key]
+                continue
+            account = self._accounts.get(runner.profile, Account())
+            paused = account.pause and now <= (account.pause.until or now)
+            slots = 0 if paused else dict(account.chosen).get("slots", runner.slots)
+            free = range(slots - runner.busy if spent > 0 else 0)
+            left = (item for item in runner.ready if item not in given)
+            for _, item in zip(free, left, strict=False):
+                given.add(item)
+                found = self._found if runner.busy else runner.unsure
+                found.append((item, runner.profile, "slot-time", spent))
+
+    def folded(self, items: Iterable[IssueId]) -> None:
+        """After an entry that may have changed ``items``."""
+        for profile, account in ACCOUNTS.of(self._progress.state).items():
+            before = self._accounts.get(profile, Account())
+            if account is not before:
+                self._accounts[profile] = account
+                self._follow(profile, before.running, account.running)
+        for item in items if self._runners else ():
+            for runner in self._runners.values():
+                if self._is_for(runner, item):
+                    runner.ready[item] = None
+                else:
+                    runner.ready.pop(item, None)
+
+    def measured(self) -> Iterator[Measured]:
+        """At the end of the log. An attempt that still runs counts up to its last report."""
+        for booking, attempt in self._running.values():
+            self._time(booking.item, attempt, booking.seen, booking.time)
+        yield from self._found
+        state, numbers = self._progress.state, dict[IssueId, int]()
+        for item, attempt in self._ended:
+            now = state.moved.get(item, item)
+            values = {} if attempt.cost is None else {"cost": attempt.cost}
+            if attempt.ending not in NOT_STARTED:
+                values |= {"attempts": 1, "issues": numbers.setdefault(now, len(numbers))}
+            if attempt.ending is Ending.PULL_REQUEST and _is_merged(now, state):
+                values["merged"] = numbers[now]
+            yield from ((item, attempt.profile, *value) for value in values.items())
+
+    def _follow(self, profile: str, before: Collection[Booking], now: Collection[Booking]) -> None:
+        tokens = {booking.token for booking in now}
+        for booking in before:
+            if booking.token not in tokens and booking.token in self._running:
+                self._end(profile, booking)
+        for booking in now:
+            if known := self._running.get(booking.token):
+                self._running[booking.token] = booking, known[1]
+            elif attempt := _attempt(booking, self._progress.state):
+                self._begin(booking, attempt)
+
+    def _begin(self, booking: Booking, attempt: Attempt) -> None:
+        state, item = self._progress.state, booking.item
+        self._running[booking.token] = booking, attempt
+        runner = self._runners.setdefault(
+            (attempt.profile, booking.runner), _Runner(attempt.profile)
+        )
+        runner.slots, runner.busy = attempt.slots, runner.busy + 1
+        self._found += runner.unsure
+        runner.unsure.clear()
+        author = item.repo, state.items[item].author.id
+        if new := (author not in self._trusted and not approval_of(item, state)):
+            self._trusted.add(author)
+        aim = self._aims.pop(item, (None, ()))
+        if new or aim != runner.aim or self._now - runner.scanned > RESCAN:
+            runner.aim, runner.scanned = aim, self._now
+            runner.wants = _wanted(attempt.profile, aim, state)
+            runner.ready = {one: None for one in self._progress.status if self._is_for(runner, one)}
+
+    def _end(self, profile: str, booking: Booking) -> None:
+        _, begun = self._running.pop(booking.token)
+        runner = self._runners[profile, booking.runner]
+        runner.busy, runner.seen = runner.busy - 1, self._now
+        attempt = _attempt(booking, self._progress.state)
+        if attempt is None or attempt.ending is None:  # its issue was deleted
+            attempt = replace(begun, ending=Ending.STOPPED, time=booking.time, cost=booking.cost)
+        self._time(booking.item, attempt, self._now, attempt.time)
+        if self._now >= self._since:
+            self._ended.append((booking.item, attempt))
+
+    def _time(self, item: IssueId, attempt: Attempt, until: Instant, live: int) -> None:
+        held, counted = until - attempt.began, until - max(attempt.began, self._since)
+        if counted > 0:
+            self._found.append((item, attempt.profile, "slot-time", counted))
+            self._found.append((item, attempt.profile, "live", min(live, held) * counted // held))
+
+    def _is_for(self, runner: _Runner, item: IssueId) -> bool:
+        state = self._progress.state
+        if not self._progress.status.get(item, NO_WORK).ready or not runner.wants(item):
+            return False
+        vouched = (item.repo, state.items[item].author.id) in self._trusted
+        allowed = not policy_barrier(item, state) and not need_of(item, state)
+        return allowed and (vouched or approval_of(item, state) is not None)
+
+
+def _wanted(profile: str, aim: Aim, state: State) -> Callable[[IssueId], bool]:
+    """Whether an issue fits the repositories, plan and skills of a runner."""
+    agent, (plan, skills) = agent_named(profile, state), aim
+    repos = repositories_of(agent, state) if agent else set()
+    planned = None if plan is None else {*plan_work(plan, state)}
+    own = {digest(skill) for skill in skills}
+    named = {*skill_names(state), *own}
+
+    def wants(item: IssueId) -> bool:
+        if item.repo not in repos or (planned is not None and item not in planned):
+            return False
+        required = required_skills(item, named, state)
+        return not required or not required.isdisjoint(own)
+
+    return wants
+
+
+def _attempt(booking: Booking, state: State) -> Attempt | None:
+    run = AGENT_RUNS.of(state).get(booking.item)
+    return next((one for one in run.attempts if one.token == booking.token), None) if run else None
+
+
+def _is_merged(item: IssueId, state: State) -> bool:
+    run = AGENT_RUNS.of(state).get(item)
+    pull = state.items.get(run.pull) if run and run.pull else None
+    return pull is not None and pull.state is ItemState.MERGED
