@@ -8,10 +8,12 @@ from itertools import pairwise
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
+from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY
 from bot.state.cycles import components, cycle_through
 from bot.state.feature_tables.approvals import awaits_approval
+from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Account
 from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, closers, marked
 from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.repairs import causes, failures, is_given_up, repair_of
@@ -38,6 +40,19 @@ def held(item: IssueId, work: OpenWork) -> Signal | None:
         weight = 1 + len(work.around(item).dependents)
         return Signal(Concern.GIVEN_BACK, item, times[-1], (), (len(times),), weight)
     return None
+
+
+def runner(item: IssueId, work: OpenWork) -> Signal | None:
+    """The last attempt at ``item`` failed for a reason on the runner's machine. Its other needs are questions."""
+    run = AGENT_RUNS.of(work.state).get(item)
+    attempt = run.attempts[-1] if run and run.attempts and run.need is None else None
+    if attempt is None or attempt.ended is None or _is_held(item, work):
+        return None
+    pause = ACCOUNTS.of(work.state).get(attempt.profile, Account()).pause
+    signed_out = attempt.ending is Ending.SIGN_IN and pause and pause.cause is Ending.SIGN_IN
+    if not signed_out and attempt.ending not in MACHINE_FAULTS:
+        return None
+    return Signal(Concern.RUNNER, item, attempt.ended, weight=1 + len(work.around(item).dependents))
 
 
 def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:

@@ -7,6 +7,7 @@ from bot.features.awareness import concerns
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLDS, open_question
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
@@ -23,12 +24,14 @@ _WITHOUT_NAMES = {
     Concern.STALE,
     Concern.ORPHAN,
     Concern.CLOSABLE,
+    Concern.RUNNER,
     Concern.GIVEN_BACK,
     Concern.UNAPPROVED,
     Concern.UNREPAIRED,
 }
 _IDLE = {
     *_ASKED,
+    Concern.RUNNER,
     Concern.GIVEN_BACK,
     Concern.CRITICAL_PATH,
     Concern.UNBLOCKED,
@@ -46,7 +49,8 @@ def signals(audience: Audience) -> list[Signal]:
     planned = work.under(work.masters & items)
     linked = {one for one in items if one in audience.state.links_of}
     parents = {one for item in linked for one in work.around(item).parents}
-    held = {item for table in HOLDS for item in table.of(audience.state) if item in items}
+    tables = (table.of(audience.state) for table in (*HOLDS, AGENT_RUNS))
+    held = {item for table in tables for item in table if item in items}
     found = _found(linked | held, planned, parents, work)
     unapproved = (concerns.unapproved(item, work) for item in items - linked - held)
     return _ranked((*found, *unapproved, *concerns.orphans(items, planned, work)), work)
@@ -72,7 +76,7 @@ def _found(
     yield from concerns.circles(items, work)
     yield from (concerns.closed_parent(one, work) for one in parents)
     for item in items:
-        yield concerns.held(item, work)
+        yield from (concerns.held(item, work), concerns.runner(item, work))
         yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
         yield from (concerns.unapproved(item, work), concerns.unrepaired(item, work))
     for item in planned:
@@ -146,6 +150,12 @@ def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]
     if signal.rule is Concern.UNAPPROVED:
         values["label"] = audience.state.policy.agent_rules.label or ""
+    if signal.rule is Concern.RUNNER:
+        run = AGENT_RUNS.of(audience.state).get(signal.item)
+        last = (
+            next((one for one in run.attempts if one.ended == signal.since), None) if run else None
+        )
+        values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
     if signal.rule in _ASKED:
         question = open_question(signal.item, audience.state)
         words = audience.words(question.text) if question else None

@@ -12,6 +12,7 @@ class Concern(StrEnum):
 
     QUESTION = "question"
     NOT_PLANNED = "not-planned"
+    RUNNER = "runner"
     GIVEN_BACK = "given-back"
     UNREPAIRED = "unrepaired"
     CIRCLE = "circle"
@@ -30,6 +31,7 @@ class Concern(StrEnum):
 FIGURES = {
     Concern.QUESTION: (),
     Concern.NOT_PLANNED: (),
+    Concern.RUNNER: (),
     Concern.GIVEN_BACK: ("times",),
     Concern.UNREPAIRED: ("times",),
     Concern.CIRCLE: ("others", "of_parts"),
