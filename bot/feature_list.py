@@ -9,6 +9,7 @@ from bot.features.branches.feature import MERGES
 from bot.features.checks.feature import CHECKS
 from bot.features.claims.feature import CLAIMING
 from bot.features.claims.repairs.feature import REPAIRING
+from bot.features.claims.runs.comment.feature import RUN_COMMENTS
 from bot.features.claims.runs.feature import RUNNING
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
@@ -47,6 +48,7 @@ FEATURES: tuple[Feature, ...] = (
     MERGES,
     REPAIRING,
     RUNNING,
+    RUN_COMMENTS,
     FOLDING,
     POLLING,
 )

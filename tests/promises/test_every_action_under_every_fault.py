@@ -17,6 +17,7 @@ from bot.features.branches.closing import CloseMerged
 from bot.features.checks.facts import CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
 from bot.features.claims.filing import FileIssue
+from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL, Assign, Close
 from bot.features.config_files.check import CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ToRead
@@ -379,6 +380,13 @@ CASES = {
     "forgotten links": Case(LINKS, "PATCH", forgotten_links, Stage.comments, [TEXT]),
     "no links": Case(
         LINKS, "DELETE", lambda s: links(s, comment=older_links(s)), Stage.comments, []
+    ),
+    "the comment of a run": Case(
+        (Refresh, RUN_COMMENT),
+        "POST",
+        lambda s: s.task(Refresh(s.item, RUN_COMMENT), text=TEXT),
+        Stage.comments,
+        [TEXT],
     ),
     "a label": Case(BLOCKED, "POST", lambda s: label(s, present=True), Stage.labels, [LABEL]),
     "no label": Case(BLOCKED, "DELETE", label_off, Stage.labels, []),

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 from bot.features.claims.filing import IssueFiled
+from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL, Assign
 from bot.features.drafts.closing import CloseProposal, ProposalClosed
 from bot.features.drafts.facts import ASPECTS
@@ -103,7 +104,7 @@ class Footprint:
             case _ if filed := done.details.get(IssueFiled):
                 issue = IssueId(action.item.repo, filed.number)
                 things[issue] = Thing("filed issue", issue, stays=FILED)
-            case _ if done.comment is not None and action != Refresh(action.item, ROLL_UP):
+            case _ if done.comment is not None and not isinstance(action, Refresh):
                 self._comments[done.action] = done.comment
                 reply = done.action, done.text or ""
                 things[done.comment] = Thing("comment", action.item, reply=reply)
@@ -123,6 +124,8 @@ def _kept(state: State) -> Iterator[Thing]:
     for (item, aspect), own in state.own.items():
         if aspect == ROLL_UP:
             yield Thing("roll-up", item)
+        elif aspect == RUN_COMMENT:
+            yield Thing("run comment", item)
         elif aspect in (BLOCKED_LABEL, CLAIM_LABEL) and own.text is not None:
             yield Thing("label", item, own.text)
     for purpose, aspect in ASPECTS.items():

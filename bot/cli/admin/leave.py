@@ -36,7 +36,7 @@ PROGRESS = 20
 """Looks between two lines of progress."""
 STALLED = 240
 """Looks without progress after which the command stops waiting."""
-BY_ADOPTION = ("roll-up", "label", "sub-issue", "dependency")
+BY_ADOPTION = ("roll-up", "run comment", "label", "sub-issue", "dependency")
 NOT_REMOVABLE = (
     "GitHub cannot remove checks, events in the timelines of issues, earlier versions of descriptions, and "
     "notifications. Closed issues stay closed, and labels stay in each repository's list of labels. "

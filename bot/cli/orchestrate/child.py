@@ -159,7 +159,9 @@ class Child(Kept):
         given = (shared.listening, shared.dashboard) if shared else ()
         sockets = [one.fileno() for one in given if one]
         options = [f"--shared={one}" for one in sockets] or ["--child"]
-        process = await self._spawn(self._command, f"--group={self._file}", *options, sockets=sockets)
+        process = await self._spawn(
+            self._command, f"--group={self._file}", *options, sockets=sockets
+        )
         process.write(shared.token.encode() if shared else b"")
         return process
 

@@ -170,7 +170,9 @@ def _run(
         if wanted.pbft:
             runner.run(PbftSupervisor(environment, shared, wanted.names).run(profiles))
         else:
-            runner.run(Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run(profiles))
+            runner.run(
+                Supervisor(environment, shared, wanted.names, etcd=bool(wanted.etcd)).run(profiles)
+            )
 
 
 def _continued(data: Path, wanted: _Wanted) -> _Wanted:

@@ -66,7 +66,10 @@ class Supervisor:
 
         def signalled() -> None:
             if not work.cancel():
-                for child in (*self._children.values(), *(one for one, _ in self._runners.values())):
+                for child in (
+                    *self._children.values(),
+                    *(one for one, _ in self._runners.values()),
+                ):
                     child.kill()
 
         on_stop_signal(signalled)

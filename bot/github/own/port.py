@@ -11,7 +11,7 @@ from bot.github.own.journal import Journal
 from bot.github.own.seal import sealed
 from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.github.reconcile import date_of
-from bot.github.writes.marker import marker_of, marks_roll_up
+from bot.github.writes.marker import marker_of, marks_kept
 from bot.state.repo_settings import settings_for
 from bot.text.templates import Texts
 from bot.vocabulary import Duration, Instant, RepoName, UserId
@@ -143,13 +143,13 @@ class Sealing:
 
 
 def _sealed(call: Call, authorship: Authorship, at: Instant) -> Call:
-    """A roll-up gets no note: it says by itself that ecos keeps it."""
+    """A comment that ecos keeps up to date gets no note: it says so by itself."""
     if (where := _text_place(call)) is None or call.body is None:
         return call
     state, text = authorship.state(), call.body["body"]
     home = state.meant(where[0])
     language = settings_for(state, home.snapshot if home else None).language
-    note = "" if marks_roll_up(marker_of(text)) else str(TEXTS[language].note())
+    note = "" if marks_kept(marker_of(text)) else str(TEXTS[language].note())
     key = authorship.journal.key if authorship.journal else b""
     return replace(call, body={**call.body, "body": sealed(text, note, key, at, where[1])})
 

@@ -10,9 +10,11 @@ from jinja2 import Environment, nodes
 
 from bot.features.drafts.research.matcher import Verdict
 from bot.lab.sandbox.markup import render
+from bot.record.clients import Ending
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
 from bot.record.message import Message, MistakeKind
+from bot.state.feature_tables.attempts import Need
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, Language
 from tests.record.nouns import nouns_of
@@ -35,6 +37,8 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "purpose": tuple(Purpose),
     "was": ("", "open"),
     "box": ("", "ticked"),
+    "attempt.ending": ("", *Ending),
+    "run.need": ("", *Need),
     "notes_title.kind": ("finding",),
     "progress.status": ("blocked",),
     "row.differs": (["title"],),

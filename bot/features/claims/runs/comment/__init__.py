@@ -1,0 +1,1 @@
+"""The one comment that shows a run on its issue."""

@@ -1,0 +1,127 @@
+"""When the comment of a run is written, and what it says.
+
+It is made of names, numbers and fixed words. So it never holds an agent's output, nor a machine's name or a cost.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from bot.github.limits import MINUTE
+from bot.github.writes.kept_comment import keep_comment, settle_comment
+from bot.github.writes.marker import digest
+from bot.github.writes.task import Performed, Task
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.feature import Feature
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import minute
+from bot.record.action import Action, Aspect, Refresh
+from bot.record.clients import Ending
+from bot.record.inbound import Inbound
+from bot.state.events import state_of
+from bot.state.feature_tables.attempts import AGENT_RUNS, Attempt
+from bot.state.kept import Kept
+from bot.state.model import State
+from bot.state.pending import is_ahead
+from bot.text.templates import Markdown, Texts
+from bot.vocabulary import Instant, IssueId, ItemState
+
+TEXTS = Texts(__file__)
+RUN_COMMENT = Aspect("run")
+SHORT = MINUTE
+"""An attempt that ends within this time is shown only with its result, which saves a write."""
+
+
+def comment(item: IssueId, audience: Audience) -> str | None:
+    run = AGENT_RUNS.of(audience.state).get(item)
+    if run is None or not run.attempts or not adopted(item.repo, audience.state):
+        return None
+    pull = run.pull if run.pull and run.pull.repo == item.repo else None
+    return str(
+        TEXTS[audience.language].run(
+            rows=[_row(attempt, audience) for attempt in run.attempts],
+            earlier=run.attempts[0].number - 1,
+            running=run.attempts[-1].ending is None,
+            pull=audience.name(pull) if pull else "",
+            need=run.need or "",
+        )
+    )
+
+
+def _row(attempt: Attempt, audience: Audience) -> Markdown:
+    minutes, seconds = divmod(round(attempt.time / 1000), 60)
+    return TEXTS[audience.language].attempt(
+        number=attempt.number,
+        turn=bool(attempt.repairs),
+        profile=attempt.profile,
+        began=minute(attempt.began),
+        time=f"{minutes} min" if minutes else f"{seconds} s",
+        ending=attempt.ending or "",
+    )
+
+
+def _due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
+    """A sweep leaves the comments of closed issues as they are, unless they must go: there may be thousands."""
+    state = changes.after
+    runs, items = AGENT_RUNS.of(state), {*AGENT_RUNS.changed(changes.before, state)}
+    for item in changes.again:
+        goes = (item, RUN_COMMENT) in state.own and not adopted(item.repo, state)
+        if goes or (item in runs and state_of(state, item) is ItemState.OPEN):
+            items.add(item)
+    yield from (Refresh(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
+
+
+def _worded(task: Task, action: Refresh, audience: Audience) -> Task:
+    own = audience.state.own.get((action.item, RUN_COMMENT))
+    return replace(task, text=comment(action.item, audience), comment=own.comment if own else None)
+
+
+def _rested(action: Refresh, context: Context) -> Instant:
+    """Waits while the next change may be near, so that both are written together."""
+    state, gap = context.state, context.limits.roll_up_gap
+    run, own = AGENT_RUNS.of(state).get(action.item), state.own.get((action.item, RUN_COMMENT))
+    waits: list[tuple[Instant, int]] = [(own.at, gap)] if own else []
+    if run and run.attempts and adopted(action.item.repo, state):
+        last = run.attempts[-1]
+        if last.ended is None:
+            waits.append((last.began, SHORT))
+        elif last.ending is not Ending.PULL_REQUEST and run.need is None:
+            waits.append((last.ended, gap))
+    return Instant(
+        max((at + wait for at, wait in waits if not is_ahead(at, context.now)), default=0)
+    )
+
+
+def _unchanged(task: Task, state: State) -> Performed | None:
+    own = state.own.get((task.action.item, RUN_COMMENT))
+    text = None if task.text is None else digest(task.text)
+    if task.tries.uncertain or text != (own.text if own else None):
+        return None
+    return Performed(status=0, comment=task.comment, text=text, as_of=task.as_of, already=True)
+
+
+RUN_COMMENTS = Feature(
+    writes=(
+        WriteKind(
+            action=Refresh,
+            aspect=RUN_COMMENT,
+            target=place("links"),  # after a transfer, the old comment is deleted first
+            urgency=Urgency.KEPT,
+            late_duplicate=Harm.TWIN,
+            perform=keep_comment,
+            settle=settle_comment,
+            describe=lambda action, log: (
+                f"update the comment on the run of {log.item(action.item)}"
+            ),
+            worded=_worded,
+            shown=lambda action, audience: comment(action.item, audience),
+            rested=_rested,
+            idle=_unchanged,
+        ),
+    ),
+    kept=(Kept(RUN_COMMENT, lambda done: done.comment is not None, comment=True),),
+    last_rules=(_due,),
+)
