@@ -56,7 +56,7 @@ Event = Mapping[str, Any]
 
 
 def shop(*names: str, policy: Mapping[str, object] | None = None) -> Story:
-    """Private repositories without issues. ``policy``: more keys of ``ecosystem.yml``."""
+    """Private repositories that trust each other, without issues. ``policy``: more keys of ``ecosystem.yml``."""
     roles = {USER: Permission.ADMIN, REVIEWER: Permission.WRITE}
     ecosystem = Ecosystem(
         "ecos",
@@ -67,7 +67,8 @@ def shop(*names: str, policy: Mapping[str, object] | None = None) -> Story:
             for one in names
         ),
     )
-    keys = json.dumps({"owners": [OWNER], "adopted": [OWNER], **(policy or {})})
+    trust = [[f"{OWNER}/{one}" for one in names]] if names[1:] else []
+    keys = json.dumps({"owners": [OWNER], "adopted": [OWNER], "trust": trust, **(policy or {})})
     return Story(OWNER, Instant(0), ecosystem, (), (), parse_document(keys, "the policy"))
 
 
