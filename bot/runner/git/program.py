@@ -1,7 +1,6 @@
 """Runs git: without a shell, prompts or hooks, and under a lock that lasts as long as git does."""
 
 import asyncio
-import os
 from asyncio.subprocess import PIPE
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, closing
@@ -16,6 +15,8 @@ from bot.system.places import find_program
 
 TIMEOUT = 1800
 """Seconds for one command, which may be a large clone. A transfer that stalls ends after a minute."""
+NOTHING = "/dev/null"
+"""Git knows this name on Windows too."""
 _KEPT = (
     "GIT_SSL_",
     "GIT_SSH",
@@ -27,7 +28,7 @@ _KEPT = (
 )
 """Git's other variables name another repository, or trace the token."""
 _SETTINGS = {
-    "core.hooksPath": os.devnull,
+    "core.hooksPath": NOTHING,
     "core.fsmonitor": "false",
     "core.longpaths": "true",
     "maintenance.auto": "false",

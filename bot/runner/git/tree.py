@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from bot.runner.git.clone import MERGED, ORIGIN
-from bot.runner.git.program import Git, GitFailed, names
+from bot.runner.git.program import NOTHING, Git, GitFailed, names
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
 
@@ -38,7 +38,7 @@ class Tree:
             path,
             GIT_DIR=str(self._own),
             GIT_WORK_TREE=str(path),
-            GIT_CONFIG_GLOBAL=os.devnull,
+            GIT_CONFIG_GLOBAL=NOTHING,
             GIT_CONFIG_NOSYSTEM="1",
             GIT_NO_REPLACE_OBJECTS="1",
         )

@@ -36,6 +36,10 @@ class NeedsPerson(UserMistake):
     """The work is kept, and is not pushed. The message is for the terminal: it names a folder of this machine."""
 
 
+class ForeignCommits(NeedsPerson):
+    """Commits that came to the branch meanwhile conflict with the work. A later attempt gets the conflicts."""
+
+
 @dataclass(slots=True)
 class _Record:
     """``commit``: the branch's when the runner last saw it; ``pushed``: the one on GitHub.
@@ -266,7 +270,10 @@ class Workspace:
                 tree.show(refs, self.branch)
                 if conflicts := await self._merge(git, tree, refs):
                     await tree.check_out(record.commit, clean=False)
-                    raise GitFailed(f"new commits on GitHub conflict in {', '.join(conflicts)}")
+                    raise ForeignCommits(
+                        f"new commits on {self.branch} conflict in {shown(', '.join(conflicts))}. "
+                        f"The work is kept in {self.path}"
+                    )
             raise GitFailed("GitHub's branch changes all the time")
 
     async def _check(self) -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from bot.errors import Outage
-from bot.runner.git.workspace import NeedsPerson, branch_for
+from bot.runner.git.workspace import ForeignCommits, NeedsPerson, branch_for
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import IssueRef
 from tests.github.tiny_server import Asked, Say, TinyServer
@@ -106,7 +106,7 @@ async def test_a_persons_commits_are_never_overwritten(origin: Origin) -> None:
     second = origin.push(work.branch, {"b.txt": "theirs\n"})
     commit(work.path, {"b.txt": "ours\n"})
     await work.collect()
-    with pytest.raises(Outage, match=r"conflict in b\.txt\. The work is kept"):
+    with pytest.raises(ForeignCommits, match=r"conflict in b\.txt\. The work is kept"):
         await work.push()
     assert origin.history(work.branch)[0] == second
     assert await work.prepare() == ("b.txt",)
