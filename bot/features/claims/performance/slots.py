@@ -20,7 +20,6 @@ from bot.state.feature_tables.attempts import (
     need_of,
 )
 from bot.state.model import State
-from bot.text.skills import digest
 from bot.vocabulary import Index, Instant, IssueId, ItemState, RepoId, UserId
 from bot.work.graph import reached
 from bot.work.status import for_readers
@@ -33,7 +32,7 @@ RESCAN = 60_000
 Measured = tuple[IssueId, str, str, int]
 """The issue, the profile, what was measured, and the value."""
 Aim = tuple[IssueId | None, Collection[str]]
-"""A runner's plan and skills."""
+"""A runner's plan, and the digests of its skills. Without skills, it takes any issue."""
 
 
 @dataclass(slots=True)
@@ -181,14 +180,13 @@ def _wanted(profile: str, aim: Aim, state: State) -> Callable[[IssueId], bool]:
     agent, (plan, skills) = agent_named(profile, state), aim
     repos = repositories_of(agent, state) if agent else set()
     planned = None if plan is None else {*plan_work(plan, state)}
-    own = {digest(skill) for skill in skills}
-    named = {*skill_names(state), *own}
+    named = {*skill_names(state), *skills}
 
     def wants(item: IssueId) -> bool:
         if item.repo not in repos or (planned is not None and item not in planned):
             return False
-        required = required_skills(item, named, state)
-        return not required or not required.isdisjoint(own)
+        required = required_skills(item, named, state) if skills else None
+        return not required or not required.isdisjoint(skills)
 
     return wants
 
