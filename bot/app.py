@@ -39,6 +39,7 @@ from bot.crews.matching import TitleMatcher
 from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured
+from bot.features.claims.runs.service.handlers import RunService
 from bot.features.claims.teams.planner import Planner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.solver_process import SolverProcess
@@ -260,11 +261,13 @@ class Bot:
         self.claims = ClaimTools(
             calls, messaging.feed, partial(nearest, self.sessions), messaging.tokens
         )
+        self.runs = RunService(calls, self.claims.backlog, messaging.tokens)
         self.staffing = Staffing(Roster(calls, access, self.claims.released), self.planner)
         self._editors = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = Parts(
             calls,
             self.claims,
+            self.runs,
             self.staffing,
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),
@@ -308,6 +311,7 @@ class Bot:
             self.pbft.folded(before, after, payload)
         self.messaging.folded(before, after, payload)
         self.claims.folded(before, after, payload)
+        self.runs.folded(payload)
         self.sessions.folded(before, after, payload)
 
     def close_files(self) -> None:

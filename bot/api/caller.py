@@ -75,6 +75,8 @@ class Caller:
 
     def may_work_on(self, item: IssueId) -> IssueId:
         """Returns ``item``. Raises UserMistake."""
+        if self.grant.only not in (None, item):
+            raise UserMistake(f"this token is for one issue, and {self.name(item)} is another")
         if item.repo not in self.works:
             raise UserMistake(
                 f"{self.holder} may not work on {self.name(item)}: "

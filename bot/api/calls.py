@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from bot.api.caller import caller_of, claims_of
 from bot.api.operation import Operation, Params, Parts, Result, Right
-from bot.errors import Outage
+from bot.errors import Outage, UserMistake
 from bot.messaging.access import Access
 from bot.messaging.group import BRIEFLY, commit
 from bot.orchestrator.runtime.ports import Ports
@@ -24,6 +24,7 @@ from bot.vocabulary import IssueId
 
 POLL = 0.02
 """Seconds between two looks at the state, for what has no notification."""
+CLAIM_OVER = "the claim of your issue has ended, and with it this token: stop working"
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +40,8 @@ class OperationRunner:
         self, operation: Operation[Params, Result], grant: Grant, params: Params
     ) -> Result:
         """``grant`` has the operation's right. Raises UserMistake or Outage."""
+        if grant.only is not None:
+            return await self._for_run(operation, grant, params)
         try:
             caller = await caller_of(grant, self.access, self.ports)
         except Outage:  # the rights of the agent are not known, but it is alive
@@ -49,6 +52,20 @@ class OperationRunner:
                 await wait_for(self.renew(caller.claims()), BRIEFLY)
         elif operation.right is Right.AGENT:
             await self.renew(caller.claims())
+        return await operation.handler(self.parts)(caller, params)
+
+    async def _for_run(
+        self, operation: Operation[Params, Result], grant: Grant, params: Params
+    ) -> Result:
+        """It renews nothing: the runner holds the claim."""
+        if not operation.for_runs:
+            raise UserMistake(
+                "this token is for one issue, and allows only context, note, ask, block, discovered and claim. "
+                "To finish, leave your changes in the workspace and exit"
+            )
+        caller = await caller_of(grant, self.access, self.ports)
+        if grant.only not in caller.claims():
+            raise UserMistake(CLAIM_OVER)
         return await operation.handler(self.parts)(caller, params)
 
 

@@ -90,6 +90,8 @@ class Stream:
         grant = self._caller(request)
         if grant.agent:
             self._access.agent(grant)
+        if grant.only:
+            raise Refused(403, "the token of one issue reads no events")
         if grant.queues:
             raise Refused(403, "a worker's token reads no events: see `ecos token add --help`")
         if self.readers[grant.name] >= MOST_BY_TOKEN:

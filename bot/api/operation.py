@@ -25,6 +25,8 @@ class Right(Enum):
 
     TERMINAL = "the terminal on the machine of ecos"
     AGENT = "a token from `ecos agent add`"
+    RUNNER = "a token from `ecos agent add`, or the terminal"
+    """As ``AGENT``, but a call renews no claim."""
     WORKER = "a token from `ecos token add NAME --work crews`"
 
 
@@ -49,6 +51,7 @@ class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
     """``handler`` imports and returns the function that does the work.
 
     ``local``: it needs no majority of a group. ``slow``: the terminal waits a minute for it.
+    ``for_runs``: the token of one issue may call it.
     """
 
     name: str
@@ -59,6 +62,7 @@ class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
     right: Right = Right.TERMINAL
     local: bool = False
     slow: bool = False
+    for_runs: bool = False
 
     @property
     def repeatable(self) -> bool:

@@ -77,6 +77,8 @@ class Access:
         """An agent's roles: in its own repositories its user's, or triage without one. It reads all public ones."""
         (agent, user), state = self.agent(grant), self.state()
         homes = {repo: home for repo in repos if (home := state.repositories.get(repo))}
+        if grant.only:  # what it reads may end up in a pull request there
+            homes = {repo: homes[repo] for repo in homes if may_know(state, repo, grant.only.repo)}
         own = [*repositories_of(agent, state).intersection(homes)]
         roles = dict.fromkeys(own, Permission.TRIAGE)
         if user is not None:

@@ -58,7 +58,7 @@ class Messaging(Collector):
         self.feed = Feed(basis.history, Store(events_in(folder), basis.history), access.state)
         self.access = access
         self.group = group = Group(self.feed.news)
-        self.tokens = Tokens(basis.history, basis.log, group)
+        self.tokens = Tokens(basis.history, basis.log, group, access.state)
         self.dispatchers = {
             one: Dispatcher(Queue(bus, one, basis.now, terms), group) for one in QUEUES
         }

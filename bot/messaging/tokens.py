@@ -18,6 +18,8 @@ from bot.messaging.group import Group, commit
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
+from bot.state.feature_tables.attempts import ACCOUNTS
+from bot.state.model import State
 from bot.system.notifier import Notifier
 from bot.vocabulary import Index
 from bot.webhooks.request_body import Refused
@@ -67,18 +69,20 @@ class Grants:
 
 
 class Tokens(Grants):
-    def __init__(self, history: Reading, log: Log, group: Group) -> None:
+    def __init__(
+        self, history: Reading, log: Log, group: Group, state: Callable[[], State] = State
+    ) -> None:
         super().__init__(history)
         self.group = group
-        self._log = log
+        self._log, self._state = log, state
 
     async def add(self, grant: Grant) -> str:
         """Returns the token. Raises UserMistake or Outage, as does :meth:`revoke`."""
         check_name(grant.name)
-        token = f"ecos_{token_hex(24)}"
+        token = new_token()
         if not self.named(grant.name):
-            await self._change(TokenChanged(_digest(token), grant))
-        if _digest(token) not in self._grants:
+            await self._change(TokenChanged(digest_of(token), grant))
+        if digest_of(token) not in self._grants:
             raise UserMistake(f"the token {grant.name} exists: choose another name, or revoke it")
         return token
 
@@ -90,7 +94,7 @@ class Tokens(Grants):
         raise UserMistake(f"there is no token {quoted(name)}; `ecos token list` shows them")
 
     def holder(self, token: str) -> Grant | None:
-        return self._grants.get(_digest(token.partition(".")[0]))
+        return self._grants.get(digest_of(token.partition(".")[0]))
 
     def caller(self, request: Request, from_terminal: Callable[[Request], bool]) -> Grant:
         """Who sent ``request``. An agent names its instance as ``TOKEN.NAME``, or in a header. Raises Refused."""
@@ -98,6 +102,8 @@ class Tokens(Grants):
         if scheme.lower() != "bearer":
             raise Refused(401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token")
         grant = self.holder(token.strip())
+        if grant is None and (of_run := self._of_run(token.strip())):
+            return of_run
         if grant is None and not from_terminal(request):
             raise Refused(
                 401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one"
@@ -109,6 +115,15 @@ class Tokens(Grants):
         if instance and not NAME.fullmatch(instance):
             raise Refused(400, f"{quoted(instance)} is no name for an instance: {NAME_RULE}")
         return replace(grant, instance=instance)
+
+    def _of_run(self, token: str) -> Grant | None:
+        """That of an agent which a runner started. It is always its slot, whatever instance it names."""
+        digest = digest_of(token.partition(".")[0])
+        for profile, account in ACCOUNTS.of(self._state()).items():
+            for booking in account.running:
+                if booking.digest == digest:
+                    return Grant(profile, agent=True, instance=booking.slot, only=booking.item)
+        return None
 
     async def _change(self, change: TokenChanged) -> None:
         index = await commit(self._log, codec.encode(change, KEY))
@@ -140,5 +155,9 @@ def check_name(name: str) -> None:
         raise UserMistake(f"{quoted(name)} is no name: {NAME_RULE}")
 
 
-def _digest(token: str) -> str:
+def new_token() -> str:
+    return f"ecos_{token_hex(24)}"
+
+
+def digest_of(token: str) -> str:
     return sha256(token.encode()).hexdigest()

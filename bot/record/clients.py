@@ -5,7 +5,7 @@ from enum import StrEnum
 from bot.frozen import dataclass
 from bot.record.kind import kind
 from bot.record.snapshots import Actor
-from bot.vocabulary import Index, RepoId
+from bot.vocabulary import Index, IssueId, RepoId
 
 
 @dataclass(frozen=True, slots=True)
@@ -13,6 +13,7 @@ class Grant:
     """What a token allows: to read ``everything``, what a ``user`` sees or what a ``repository`` may name; or to take
     the jobs of ``queues``. ``stream``: its events are also published as a topic of their own. ``agent``: it has the
     rights of the agent with this name. ``instance``: the one that a request of an agent names; no token has one.
+    ``only``: the issue of an agent that a runner started. The log has that token with its attempt.
     """
 
     name: str
@@ -23,6 +24,7 @@ class Grant:
     stream: bool = False
     agent: bool = False
     instance: str = ""
+    only: IssueId | None = None
 
 
 @kind("token-changed")

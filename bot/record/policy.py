@@ -43,7 +43,8 @@ class Agent:
     """A program that takes work in ``repositories``; without any, wherever its ``user`` may.
 
     ``user``: the login whose rights it has, once that person has confirmed it. ``bot``: its own account on GitHub.
-    Invariant: it has a ``user`` or ``repositories``, and not both a ``user`` and a ``bot``.
+    Invariant: it has not both a ``user`` and a ``bot``. Only an agent that ``ecos run`` adds has neither a ``user`` nor
+    ``repositories``; it works in all.
     """
 
     name: str

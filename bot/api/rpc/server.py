@@ -33,7 +33,7 @@ Run = Callable[[Operation[Any, Any], Grant, Any], Coroutine[Any, Any, Any]]
 def has_right(grant: Grant, right: Right) -> bool:
     if right is Right.WORKER:
         return bool(grant.queues)
-    return grant == OPERATOR or (right is Right.AGENT and grant.agent)
+    return grant == OPERATOR or (right in (Right.AGENT, Right.RUNNER) and grant.agent)
 
 
 class Endpoint:

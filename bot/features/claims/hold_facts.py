@@ -10,6 +10,7 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.record.message import Message
 from bot.record.payload import Done
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.holds import QUESTIONS, Answer, Question, last_question
 from bot.state.fold.facts import Fold
@@ -70,6 +71,13 @@ class QuestionSettled(Fact):
     item: IssueId
 
 
+@kind("stop-lifted")
+class StopLifted(Fact):
+    """Runners may take ``item`` again after ``/ecos stop``."""
+
+    item: IssueId
+
+
 @kind("lines-counted")
 class LinesCounted(Detail):
     """The lines of a comment that are not blank. With no more lines than commands, it answers no question."""
@@ -125,6 +133,11 @@ def settle(branch: State, item: IssueId, index: Index) -> None:
         _replace_last(branch, item, replace(question, settled=True), index)
 
 
+def _lift(branch: State, fact: StopLifted, index: Index, now: Instant) -> None:
+    if run := AGENT_RUNS.of(branch).get(fact.item):
+        AGENT_RUNS.put(branch, fact.item, replace(run, need=None), index)
+
+
 def _posted(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
     reply = pending.action
     if isinstance(reply, Reply) and (question := last_question(reply.item, branch)):
@@ -134,6 +147,7 @@ def _posted(branch: State, pending: Pending, done: Done, index: Index, now: Inst
 
 
 FOLDS = (
+    Fold(StopLifted, _lift),
     Fold(QuestionAsked, _ask),
     Fold(QuestionAnswered, _answer),
     Fold(QuestionSettled, lambda branch, fact, index, now: settle(branch, fact.item, index)),

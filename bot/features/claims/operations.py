@@ -48,6 +48,7 @@ CLAIM = Tool(
     Outcome,
     lambda bot: _tools(bot).claim_with_paths,
     title="Claim an issue",
+    for_runs=True,
 )
 CONTEXT = Tool(
     "work.context",
@@ -57,14 +58,23 @@ CONTEXT = Tool(
     READS,
     title="Read an issue",
     open_world=True,
+    for_runs=True,
 )
-NOTE = Tool("work.note", types.Note, Outcome, lambda bot: _tools(bot).note, title="Leave a note")
+NOTE = Tool(
+    "work.note",
+    types.Note,
+    Outcome,
+    lambda bot: _tools(bot).note,
+    title="Leave a note",
+    for_runs=True,
+)
 DISCOVERED = Tool(
     "work.discovered",
     types.Discovered,
     Outcome,
     lambda bot: _tools(bot).discovered,
     title="File an issue",
+    for_runs=True,
 )
 RELEASE = Tool(
     "work.release", types.Release, Outcome, lambda bot: _tools(bot).release, title="Release a claim"
@@ -75,8 +85,16 @@ BLOCK = Tool(
     Outcome,
     lambda bot: _tools(bot).holds.block,
     title="Wait for a blocker",
+    for_runs=True,
 )
-ASK = Tool("work.ask", types.Ask, Outcome, lambda bot: _tools(bot).holds.ask, title="Ask a person")
+ASK = Tool(
+    "work.ask",
+    types.Ask,
+    Outcome,
+    lambda bot: _tools(bot).holds.ask,
+    title="Ask a person",
+    for_runs=True,
+)
 DONE = Tool(
     "work.done",
     types.Done,

@@ -19,7 +19,7 @@ from bot.features.claims.facts import (
     NoteAdded,
     has_lapses,
 )
-from bot.features.claims.hold_facts import QuestionAnswered
+from bot.features.claims.hold_facts import QuestionAnswered, StopLifted
 from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.repairs import rules as repairs
@@ -29,6 +29,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Provenance
+from bot.state.feature_tables.attempts import Need, need_of
 from bot.state.feature_tables.claims import (
     CLAIMS,
     TERMINAL,
@@ -180,6 +181,8 @@ def _cleared(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
     """A person's claim or release ends each wait for a person."""
     if has_lapses(call.item, state):
         yield LapsesCleared(call.item)
+    if need_of(call.item, state) is Need.STOPPED:
+        yield StopLifted(call.item)
     if open_question(call.item, state):
         yield QuestionAnswered(call.item, Answer(call.by.login or str(call.by), now))
 

@@ -7,7 +7,7 @@ from bot.record.clients import Ending
 from bot.state.feature_tables.holds import open_question
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
-from bot.vocabulary import Duration, Index, Instant, IssueId, RepoId
+from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 
 DOLLAR = 1_000_000
 """Costs are whole millionths of a dollar."""
@@ -66,6 +66,8 @@ class Need(StrEnum):
     DOLLARS = "dollars"
     WORKFLOW_FILES = "workflow-files"
     FOREIGN_COMMITS = "foreign-commits"
+    REJECTED = "rejected"
+    """Its pull request was closed without a merge."""
     STOPPED = "stopped"
 
 
@@ -103,6 +105,11 @@ class Booking:
     cost: int | None = None
     most_time: int | None = None
     most_cost: int | None = None
+    turn: bool = False
+
+    @property
+    def use(self) -> Use:
+        return Use(int(not self.turn), int(self.turn), self.time, self.cost or 0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,6 +140,7 @@ class Account:
     """A profile's limits and use. ``declared``: by its file, at the last start. ``chosen``: by a person.
 
     ``today``: what ended on ``day`` (UTC). It is apart from the issues, so that deleting one resets nothing.
+    ``opened``: how many pull requests it ever opened.
     """
 
     declared: Settings = ()
@@ -142,6 +150,7 @@ class Account:
     today: Use = Use()
     running: tuple[Booking, ...] = ()
     backoffs: tuple[Backoff, ...] = ()
+    opened: int = 0
 
 
 def _moved(account: Account, item: IssueId, to: IssueId) -> Account:
@@ -162,3 +171,17 @@ def need_of(item: IssueId, state: State) -> Need | None:
     if run is None or (run.need is not Need.STOPPED and not open_question(item, state)):
         return None
     return run.need
+
+
+def account_of(profile: str, state: State) -> Account:
+    return ACCOUNTS.of(state).get(profile, Account())
+
+
+def booking_of(profile: str, token: Index, state: State) -> Booking | None:
+    running = account_of(profile, state).running
+    return next((booking for booking in running if booking.token == token), None)
+
+
+def used_today(account: Account, now: Instant) -> Use:
+    """A clock that is set back resets nothing."""
+    return account.today if account.day >= now // DAY else Use()

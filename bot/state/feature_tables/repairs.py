@@ -20,6 +20,7 @@ class Flaw(StrEnum):
     FAILED = "checks-failed"
     CHANGES = "changes-requested"
     ASKED = "repair-requested"
+    CONFLICTS = "conflicts"
 
 
 class Cause(NamedTuple):
@@ -32,7 +33,7 @@ class Cause(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """The changes that a ``reviewer`` requested in ``review``, or else ``/ecos repair``.
+    """The changes that a ``reviewer`` requested in ``review``, or else ``/ecos repair`` or a conflict.
 
     ``heads``: it stands while the newest commit is one of these. Without any, no commit ends it.
     ``written``: GitHub's time of the review.
@@ -44,6 +45,12 @@ class Request:
     reviewer: UserId | None = None
     review: CommentId | None = None
     written: Instant = Instant(0)
+
+    @property
+    def flaw(self) -> Flaw:
+        if self.reviewer is not None:
+            return Flaw.CHANGES
+        return Flaw.CONFLICTS if self.key.startswith(Flaw.CONFLICTS) else Flaw.ASKED
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,7 +103,7 @@ def causes(pull: IssueId, state: State) -> list[Cause]:
         return []
     repair, head = repair_of(pull, state), state.heads.get(pull)
     return [cause for cause in failures(pull, state) if cause.key not in repair.answered] + [
-        Cause(request.key, Flaw.ASKED if request.reviewer is None else Flaw.CHANGES, request.at)
+        Cause(request.key, request.flaw, request.at)
         for request in repair.requests
         if not request.heads or head in request.heads
     ]

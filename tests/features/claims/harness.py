@@ -11,6 +11,7 @@ from bot.api.arguments import Arguments, JsonObject, Named
 from bot.api.calls import Calls, OperationRunner
 from bot.api.mcp_request import compact
 from bot.api.operation import Operation, Parts, Tool
+from bot.features.claims.runs.service.handlers import RunService
 from bot.features.claims.teams.operations import RESET
 from bot.features.claims.teams.planner import Planner
 from bot.features.claims.teams.roster import Roster
@@ -67,21 +68,25 @@ class Services:
             self._following = asyncio.create_task(self.sessions.documents.follow())
         self.calls = calls = Calls(replica, ports, salt)
         self.claims = ClaimTools(calls, self.feed, partial(nearest, self.sessions), Grants(history))
+        self.runs = RunService(calls, self.claims.backlog, Grants(history))
         self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
         sessions = SessionTools(calls, self.sessions, Group())
-        parts = Parts(calls, self.claims, self.staffing, sessions)
+        parts = Parts(calls, self.claims, self.runs, self.staffing, sessions)
         self.runner = OperationRunner(parts, access, ports, self.claims.renew)
         replica._context._ports = ports
         replica._context.session = ports.session
 
     def _folded(self, *around: Any) -> None:
         self.claims.folded(*around)
+        self.runs.folded(around[-1])
         self.sessions.folded(*around)
 
-    async def request(self, grant: Grant, asked: object) -> Any:
+    async def request(
+        self, grant: Grant, asked: object, operation: Operation[Any, Any] | None = None
+    ) -> Any:
         while isinstance(asked, tools.Inbox) and self.feed.behind:
             self.feed._advance()
-        result = await self.runner.run(operation := operation_of(asked), grant, asked)
+        result = await self.runner.run(operation := operation or operation_of(asked), grant, asked)
         if isinstance(operation, Tool):
             validator(operation).validate(json.loads(compact(to_plain(result))))
         return result

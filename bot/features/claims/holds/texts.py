@@ -65,6 +65,9 @@ SENTENCES = (
             f"{call.by} called block: {log.item(call.item)} waits for {log.item(call.blocker)}"
         ),
     ),
+    LogDescription(
+        facts.StopLifted, lambda fact, log: f"runners may take {log.item(fact.item)} again"
+    ),
     LogDescription(facts.AskCalled, _asked),
     LogDescription(facts.QuestionAsked, _asked),
     LogDescription(facts.QuestionAnswered, _answered),

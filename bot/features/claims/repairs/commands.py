@@ -25,7 +25,7 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.agents import agent_of_bot
 from bot.state.feature_tables.claims import closers
-from bot.state.feature_tables.repairs import Request, is_agents, issue_of, repair_of
+from bot.state.feature_tables.repairs import Flaw, Request, is_agents, issue_of, repair_of
 from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.templates import Texts
@@ -77,10 +77,10 @@ def _ask(command: Repair, speaker: Speaker, situation: Situation) -> Answer:
     if (pull := next((pull for pull in pulls if issue_of(pull, state)), None)) is None:
         return Answer(RepairRefused(item))
     repair, by_agent = repair_of(pull, state), agent_of_bot(speaker.provenance.login, state)
-    reviews = (request for request in repair.requests if request.reviewer is not None)
+    others = (request for request in repair.requests if request.flaw is not Flaw.ASKED)
     repair = replace(
         repair,
-        requests=(*reviews, Request(f"asked:{situation.cause}", situation.now)),
+        requests=(*others, Request(f"asked:{situation.cause}", situation.now)),
         attempts=repair.attempts if by_agent else 0,
     )
     return Answer(None, (RepairNoted(pull, repair),))

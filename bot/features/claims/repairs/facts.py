@@ -2,12 +2,21 @@
 
 from bot.frozen import replace
 from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS, Repair
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
+
+
+@kind("conflict-seen")
+class ConflictSeen(FeatureInbound):
+    """GitHub cannot merge the pull request ``item`` at this ``commit``."""
+
+    item: IssueId
+    commit: str
 
 
 @kind("repair-noted")
@@ -50,6 +59,7 @@ def _noted(fact: RepairNoted, log: LogText) -> str:
 
 FOLDS = (Fold(RepairNoted, _note), Fold(RepairBegun, _begin))
 SENTENCES = (
+    LogDescription(ConflictSeen, lambda seen, log: f"{log.item(seen.item)} has conflicts"),
     LogDescription(RepairNoted, _noted),
     LogDescription(
         RepairBegun,

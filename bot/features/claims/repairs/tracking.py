@@ -3,18 +3,21 @@
 from collections.abc import Iterator
 
 from bot.features.claims.inbounds import ClaimDue, WorkCalled
-from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.claims.repairs.facts import ConflictSeen, RepairNoted
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.comment import comment_of
+from bot.record.fact import OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, LookDue, ReviewDismissed
 from bot.record.snapshots import Actor, Verdict
 from bot.state.feature_tables.agents import agent_of_bot, bot_works_in
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
 from bot.state.feature_tables.repairs import (
     REPAIRS,
+    Flaw,
     Repair,
     Request,
     is_own_branch,
@@ -25,6 +28,9 @@ from bot.state.keys import item_key
 from bot.state.model import State
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, Permission
 
+CLOCK_SKEW = 60_000
+"""Milliseconds by which GitHub's clock may be behind."""
+
 
 def noticed(inbound: Inbound, situation: Situation) -> Decision:
     state, facts = situation.known, list[RepairNoted]()
@@ -34,10 +40,12 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
             if pull in REPAIRS.of(state) and not state.items[pull].is_open_pull:
                 facts.append(RepairNoted(pull, None))
             continue
-        after = before if before.maker else replace(before, maker=_maker(pull, state))
+        after = before if before.maker else replace(before, maker=maker_of(pull, state))
         after = _reviewed(after, inbound, situation)
         if after != before:
             facts.append(RepairNoted(pull, after))
+    if isinstance(inbound, ConflictSeen):
+        return Decision((*facts, OperatorAnswered(())))
     return Decision(tuple(facts)) if facts else NOTHING
 
 
@@ -46,7 +54,7 @@ def _pulls(inbound: Inbound, state: State) -> list[IssueId]:
         case CommentWritten() | ItemWritten():
             is_pull = inbound.item.kind is ItemKind.PULL_REQUEST
             pulls = [inbound.item.id] if is_pull else []
-        case ReviewDismissed() | LookDue():
+        case ReviewDismissed() | LookDue() | ConflictSeen():
             pulls = [inbound.item]
         case ClaimDue() | WorkCalled():
             pulls = [*closers(inbound.item, state)]
@@ -55,11 +63,18 @@ def _pulls(inbound: Inbound, state: State) -> list[IssueId]:
     return [pull for pull in pulls if pull in state.items]
 
 
-def _maker(pull: IssueId, state: State) -> str:
-    """The agent whose account opened ``pull``: its bot's, or its user's while it held an issue that this closes."""
+def maker_of(pull: IssueId, state: State) -> str:
+    """The agent whose account opened ``pull``: its bot's, or its user's while it held an issue that this closes.
+
+    A runner opens it as any person, and names it.
+    """
     author, created = state.items[pull].author, state.items[pull].created_at
     if bot_works_in(author, pull.repo, state) and (agent := agent_of_bot(author.login, state)):
         return agent.name
+    for item in sorted(closed_by(pull, state)):
+        run = AGENT_RUNS.of(state).get(item)
+        if run and run.pull == pull and run.began - CLOCK_SKEW <= created:
+            return run.attempts[-1].profile
     claims = (CLAIMS.of(state).get(item) for item in sorted(closed_by(pull, state)))
     holders = (
         claim.holder for claim in claims if claim and claim.holder.agent and claim.precedes(created)
@@ -69,6 +84,10 @@ def _maker(pull: IssueId, state: State) -> str:
 
 def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
     match inbound:
+        case ConflictSeen(pull_id, commit) if commit == situation.known.heads.get(pull_id):
+            conflict = Request(f"{Flaw.CONFLICTS}:{commit}", situation.now, (commit,))
+            others = (request for request in repair.requests if request.flaw is not Flaw.CONFLICTS)
+            return replace(repair, requests=(*others, conflict))
         case ReviewDismissed(_, _, review, reviewer):
             return _judged(repair, reviewer, _rank(review, Verdict.DISMISSED))
         case CommentWritten(item=pull, comment=review, verdict=Verdict() as verdict):

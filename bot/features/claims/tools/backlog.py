@@ -2,7 +2,7 @@
 
 import asyncio
 from collections import Counter, deque
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from heapq import nsmallest
 from itertools import chain
@@ -82,11 +82,11 @@ class Backlog:
         caller: Caller,
         plan: IssueId | None,
         wanted: Selection,
-        tried: Collection[IssueId] = (),
+        skip: Callable[[IssueId], bool] = lambda _: False,
     ) -> Ranked | None:
         """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
         state, name = caller.state, str(caller.holder)
-        skipped, offers = {*self.released(caller.holder.agent), *tried}, OFFERS.of(state)
+        skipped, offers = {*self.released(caller.holder.agent)}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
         board, barrier = self._board(caller), self.screening.known(caller)
@@ -101,7 +101,7 @@ class Backlog:
             )
             if asked or one.item in skipped or not wanted.has(one.item, state):
                 continue
-            if barrier(one.item):
+            if skip(one.item) or barrier(one.item):
                 continue
             if one.item in others:
                 best = min(best, (1, one), key=itemgetter(0))

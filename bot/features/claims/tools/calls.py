@@ -5,8 +5,8 @@ from contextlib import suppress
 from hashlib import sha256
 
 from bot.api.caller import Caller
-from bot.api.calls import POLL, Calls
-from bot.errors import Outage
+from bot.api.calls import CLAIM_OVER, POLL, Calls
+from bot.errors import Outage, UserMistake
 from bot.features.claims.filing import UNPLACED, IssueFiled
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
@@ -120,6 +120,9 @@ def _place(call: WorkCalled) -> object:
 
 
 def token_of(caller: Caller, item: IssueId, token: int | None) -> Index | None:
-    """The person at the terminal need not type the token."""
-    own = caller.claims().get(item) if token is None and caller.holder == TERMINAL else None
+    """The person at the terminal need not type the token, nor does an agent that a runner started."""
+    implied = caller.grant.only or (token is None and caller.holder == TERMINAL)
+    own = caller.claims().get(item) if implied else None
+    if caller.grant.only and own is None:
+        raise UserMistake(CLAIM_OVER)
     return own.token if own else Index(token) if token else None

@@ -17,6 +17,8 @@ def found_at(caller: Caller, asked: tools.Discovered) -> IssueId:
     """
     if asked.item is not None:
         return caller.workable(asked.item)
+    if caller.grant.only:
+        return caller.grant.only
     claims = claims_of(caller.holder.agent, caller.state).items()
     held = {item: claim for item, claim in claims if claim.until and item.repo in caller.works}
     items = (

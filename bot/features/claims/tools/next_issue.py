@@ -76,7 +76,7 @@ class NextIssue:
     ) -> tools.NextOutcome | None:
         plan, wanted = within
         while not lack_of_room(caller) and (
-            best := self._backlog.best(caller, plan, wanted, tried)
+            best := self._backlog.best(caller, plan, wanted, tried.__contains__)
         ):
             tried.add(best.item)
             with self._backlog.asking(best.item):

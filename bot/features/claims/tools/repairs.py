@@ -23,6 +23,7 @@ WORDS = {
     "checks-failed": "checks failed",
     "changes-requested": "changes were requested",
     "repair-requested": "a repair was requested",
+    "conflicts": "it has conflicts",
 }
 
 

@@ -61,15 +61,15 @@ class ClaimTools:
     def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear, tokens: Grants) -> None:
         self._calls = ClaimCalls(calls)
         self.holds = HoldTools(calls, self._refused_holder)
-        self._backlog = Backlog()
-        self.folded, self.released = self._backlog.folded, self._backlog.released
-        self.ready, self.context = partial(ready, self._backlog), partial(context, sessions)
+        self.backlog = Backlog()
+        self.folded, self.released = self.backlog.folded, self.backlog.released
+        self.ready, self.context = partial(ready, self.backlog), partial(context, sessions)
         self.next, self.inbox = (
-            NextIssue(self._backlog, self._take, self.renew, tokens).next,
+            NextIssue(self.backlog, self._take, self.renew, tokens).next,
             partial(inbox, feed, RecentFeedback()),
         )
         self.claim_with_paths = partial(claim_with_paths, calls, self.claim)
-        self.stop_waiting = self._backlog.waiting.close
+        self.stop_waiting = self.backlog.waiting.close
 
     async def renew(self, claims: Mapping[IssueId, Claim]) -> None:
         """Each call is a sign of life. The log gets one a minute at most, more for short claims.
@@ -85,10 +85,12 @@ class ClaimTools:
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
         item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
         token = None if asked.token is None else Index(asked.token)
+        if caller.grant.only:  # its runner decides how long the claim lasts
+            token, lasting = token_of(caller, item, None), None
         renewal = WorkCalled(item, Verb.RENEW, caller.holder, token, lasting)
         if token and not lapsed(renewal, caller.state):
             return await self._answer(caller, renewal, "You still hold {}.")
-        with self._backlog.asking(item):
+        with self.backlog.asking(item):
             row = await caller.titled(item)  # first, so that GitHub delays no token
             result = await self._take(caller, item, lasting, token)
         if isinstance(result, WorkRefused):
@@ -105,8 +107,8 @@ class ClaimTools:
                 "`inbox` lists them" if len(others) >= MOST_CLAIMS else "other instances have some"
             )
             raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; {where}")
-        async with self._backlog.screening.turn(caller):
-            if barred := await self._backlog.screening.refusal(caller, item):
+        async with self.backlog.screening.turn(caller):
+            if barred := await self.backlog.screening.refusal(caller, item):
                 return barred
             pull = interrupted_repair(caller, item) if token else repairable(caller, item)
             reasons_to_repair = flaws(pull, caller.state) if pull else []
@@ -239,7 +241,7 @@ class ClaimTools:
 
     async def _refused(self, caller: Caller, message: WorkRefused) -> Outcome:
         lost = message.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
-        best = self._backlog.best(caller, None, Selection(caller.works)) if lost else None
+        best = self.backlog.best(caller, None, Selection(caller.works)) if lost else None
         own = ""
         if lost and message.item in claims_of(caller.holder.agent, caller.state):
             own = SAME_NAME if message.item in caller.claims() else OTHER_INSTANCE

@@ -1,0 +1,87 @@
+"""``/ecos stop``: ends a runner's work on an issue, and keeps runners from it until ``/ecos release``."""
+
+from collections.abc import Iterator
+
+from bot.commands.arguments import Slot
+from bot.commands.canonical import item as item_words
+from bot.commands.command import Command
+from bot.commands.row import CommandSpec, Group
+from bot.features.claims.facts import ClaimEnded, End
+from bot.features.claims.messages import Reason, WorkRefused
+from bot.features.claims.runs.facts import RunHeld
+from bot.frozen import dataclass
+from bot.orchestrator.inputs.command_answer import (
+    Answer,
+    CommandHandler,
+    Speaker,
+    item_meant,
+    item_named,
+    other_repository,
+    right_in,
+)
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.kind import kind
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.state.feature_tables.attempts import AGENT_RUNS, Need
+from bot.state.feature_tables.claims import CLAIMS, closed_by
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.text.mentions import Mention
+from bot.vocabulary import IssueId, Permission
+from bot.work.status import is_workable
+
+
+@dataclass(frozen=True, slots=True)
+class Stop(Command):
+    target: Mention | None = None
+
+
+@kind("run-stopped")
+class RunStopped(Message):
+    item: IssueId
+
+
+ROW = CommandSpec(
+    value=Stop,
+    group=Group.WORK,
+    permission=Permission.TRIAGE,
+    acting=True,
+    slots=(Slot.TARGET,),
+    build=lambda filled: Stop(filled.target),
+    words=lambda command: item_words(command.target),
+    usage="/ecos stop [<item>]",
+    examples=("/ecos stop", "/ecos stop WAZAA#31"),
+)
+
+
+def _issue(item: IssueId, state: State) -> IssueId:
+    """A runner's pull request stands for its issue."""
+    runs = AGENT_RUNS.of(state)
+    issues = (issue for issue in closed_by(item, state) if issue.repo == item.repo)
+    return next((issue for issue in issues if issue in runs and runs[issue].pull == item), item)
+
+
+def _stop(command: Stop, speaker: Speaker, situation: Situation) -> Answer:
+    state = situation.known
+    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return Answer(item)
+    if not right_in(item.repo, speaker, situation).covers(Permission.TRIAGE):
+        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "stop", "triage"))
+    if not is_workable(item := _issue(item, state), state):
+        return Answer(WorkRefused(item, Reason.NO_WORK))
+    run, claim = AGENT_RUNS.of(state).get(item), CLAIMS.of(state).get(item)
+    of_runner = run and claim and any(attempt.token == claim.token for attempt in run.attempts)
+    ended = (ClaimEnded(item, End.REMOVED),) if of_runner else ()
+    return Answer(RunStopped(item), (*ended, RunHeld(item, Need.STOPPED)))
+
+
+def _reads(command: Stop, here: IssueId | None, state: State) -> Iterator[str]:
+    home = state.repositories.get(here.repo) if here else None
+    item = item_named(command.target, here, home.snapshot, state) if here and home else None
+    return map(item_key, (item, _issue(item, state)) if item else ())
+
+
+MEANING = CommandHandler(
+    Stop, _stop, _reads, lambda command, *place: other_repository(command.target, *place)
+)

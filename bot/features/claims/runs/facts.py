@@ -1,0 +1,257 @@
+"""The calls of runners, the facts that follow from them, and how these change the state."""
+
+from bot.frozen import replace
+from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.attempts import (
+    ACCOUNTS,
+    AGENT_RUNS,
+    ALL_PROFILES,
+    KEPT_ATTEMPTS,
+    Account,
+    Attempt,
+    Backoff,
+    Booking,
+    Need,
+    Pause,
+    Run,
+    Settings,
+    Use,
+    account_of,
+    booking_of,
+    used_today,
+)
+from bot.state.feature_tables.claims import Holder
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId, TextId
+
+FIRST_BACKOFF, LONGEST_BACKOFF = Duration(60_000), HOUR
+KEPT_BACKOFFS = 200
+QUOTA_PAUSE = Duration(30 * 60_000)
+"""If the agent does not say when its quota is back."""
+
+
+@kind("start-called")
+class StartCalled(FeatureInbound):
+    """The slot ``by`` of ``runner`` asks for ``item``, or for the repair of ``pull``. ``digest``: of its agent's token.
+
+    ``closed``: how many of the pull requests that the profile ever opened are closed; a decision cannot read them all.
+    ``question``: the text to post instead, if the run has that ``need``.
+    """
+
+    item: IssueId
+    by: Holder
+    runner: str
+    declared: Settings
+    lasting: Duration
+    digest: str
+    pull: IssueId | None = None
+    closed: int = 0
+    plan: IssueId | None = None
+    skills: tuple[str, ...] = ()
+    need: Need | None = None
+    question: TextId | None = None
+
+
+@kind("beat-called")
+class BeatCalled(FeatureInbound):
+    """``digest``: of a new token for the agent, when a runner resumes the attempt."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    time: int
+    cost: int | None
+    digest: str | None = None
+
+
+@kind("end-called")
+class EndCalled(FeatureInbound):
+    """``need`` and ``question``: as in :class:`StartCalled`."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    ending: Ending
+    time: int = 0
+    cost: int | None = None
+    pull: IssueId | None = None
+    retry_after: Duration | None = None
+    need: Need | None = None
+    question: TextId | None = None
+
+
+@kind("limits-called")
+class LimitsCalled(FeatureInbound):
+    """``by_agent``: it may only tighten."""
+
+    profile: str
+    limits: Settings
+    unset: tuple[str, ...]
+    paused: bool | None
+    by_agent: bool
+    item: IssueId = ALL_PROFILES
+
+
+@kind("attempt-begun")
+class AttemptBegun(Fact):
+    """The token of ``attempt`` and ``booking`` is the index of this fact. ``plan``, ``skills``: the runner's."""
+
+    item: IssueId
+    attempt: Attempt
+    booking: Booking
+    declared: Settings
+    plan: IssueId | None = None
+    skills: tuple[str, ...] = ()
+
+
+@kind("attempt-reported")
+class AttemptReported(Fact):
+    item: IssueId
+    profile: str
+    booking: Booking
+
+
+@kind("attempt-ended")
+class AttemptEnded(Fact):
+    """``time``, ``cost`` and ``estimated``: as in ``Attempt``."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    ending: Ending
+    time: int
+    cost: int | None
+    estimated: bool = False
+    pull: IssueId | None = None
+    retry_after: Duration | None = None
+
+
+@kind("run-held")
+class RunHeld(Fact):
+    item: IssueId
+    need: Need
+
+
+@kind("limits-chosen")
+class LimitsChosen(Fact):
+    """``paused``: ``False`` also ends the back-offs, and ``None`` changes nothing."""
+
+    profile: str
+    chosen: Settings
+    paused: bool | None
+
+
+def continued(item: IssueId, state: State, now: Instant) -> Run:
+    """The run as its next attempt finds it. The answer to its question allows as much again."""
+    run = AGENT_RUNS.of(state).get(item)
+    if run is None or not run.attempts:
+        return Run(now)
+    if run.need is None:
+        return run
+    return replace(run, used=Use(), need=None, pull=None if run.need is Need.REJECTED else run.pull)
+
+
+def _begin(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
+    run, attempt = continued(fact.item, branch, now), replace(fact.attempt, token=index)
+    attempts = (*run.attempts, attempt)[-KEPT_ATTEMPTS:]
+    AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
+    account = account_of(attempt.profile, branch)
+    running = (*account.running, replace(fact.booking, token=index))
+    account = replace(account, declared=fact.declared, running=running)
+    ACCOUNTS.put(branch, attempt.profile, account, index)
+
+
+def _report(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
+    account, new = account_of(fact.profile, branch), fact.booking
+    running = tuple(new if old.token == new.token else old for old in account.running)
+    ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
+
+
+def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
+    if (booking := booking_of(fact.profile, fact.token, branch)) is None:
+        return
+    account, run = account_of(fact.profile, branch), AGENT_RUNS.of(branch).get(fact.item)
+    use = Use(int(fact.ending not in NOT_STARTED), 0, fact.time, fact.cost or 0)
+    account = replace(
+        account,
+        pause=_pause(account, fact, now),
+        day=max(account.day, now // DAY),
+        today=used_today(account, now) + use,
+        running=tuple(other for other in account.running if other != booking),
+        backoffs=_backoffs(account, booking, fact.ending, now),
+        opened=account.opened + bool(fact.pull and run and run.pull != fact.pull),
+    )
+    ACCOUNTS.put(branch, fact.profile, account, index)
+    if run is not None:
+        AGENT_RUNS.put(branch, fact.item, after(run, fact, booking.turn, now), index)
+
+
+def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
+    counts = fact.ending not in NOT_STARTED | INTERRUPTIONS
+    use = Use(int(counts and not turn), int(counts and turn), fact.time, fact.cost or 0)
+    attempts = tuple(
+        replace(
+            attempt,
+            ending=fact.ending,
+            ended=now,
+            time=fact.time,
+            cost=fact.cost,
+            estimated=fact.estimated,
+        )
+        if attempt.token == fact.token
+        else attempt
+        for attempt in run.attempts
+    )
+    pull = fact.pull or run.pull
+    return replace(run, attempts=attempts, total=run.total + use, used=run.used + use, pull=pull)
+
+
+def _pause(account: Account, fact: AttemptEnded, now: Instant) -> Pause | None:
+    """A person's pause stays theirs."""
+    if fact.ending not in (Ending.SIGN_IN, Ending.QUOTA) or account.pause == Pause():
+        return account.pause
+    until = Instant(now + (fact.retry_after or QUOTA_PAUSE))
+    return Pause(fact.ending, until if fact.ending is Ending.QUOTA else None)
+
+
+def _backoffs(
+    account: Account, booking: Booking, ending: Ending, now: Instant
+) -> tuple[Backoff, ...]:
+    own = [
+        backoff
+        for backoff in account.backoffs
+        if backoff.runner == booking.runner and backoff.repo in (None, booking.item.repo)
+    ]
+    if any(now < backoff.until for backoff in own):  # the attempt began before it
+        return account.backoffs
+    others = tuple(backoff for backoff in account.backoffs if backoff not in own)
+    if ending not in MACHINE_FAULTS:
+        return others
+    faults = max((backoff.faults for backoff in own), default=0)
+    until = Instant(now + min(FIRST_BACKOFF << min(faults, 10), LONGEST_BACKOFF))
+    repo = None if ending is Ending.NO_PROGRAM else booking.item.repo
+    return (*others, Backoff(booking.runner, repo, ending, faults + 1, until))[-KEPT_BACKOFFS:]
+
+
+def _hold(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
+    run = AGENT_RUNS.of(branch).get(fact.item, Run(now))
+    AGENT_RUNS.put(branch, fact.item, replace(run, need=fact.need), index)
+
+
+def _choose(branch: State, fact: LimitsChosen, index: Index, now: Instant) -> None:
+    account = replace(account_of(fact.profile, branch), chosen=fact.chosen)
+    if fact.paused is not None:
+        account = replace(account, pause=Pause() if fact.paused else None, backoffs=())
+    ACCOUNTS.put(branch, fact.profile, account, index)
+
+
+FOLDS = (
+    Fold(AttemptBegun, _begin),
+    Fold(AttemptReported, _report),
+    Fold(AttemptEnded, _end),
+    Fold(RunHeld, _hold),
+    Fold(LimitsChosen, _choose),
+)

@@ -1,0 +1,148 @@
+"""What the limits of a profile allow. Pure.
+
+A running attempt reserves its whole allowance, so that parallel attempts cannot pass a day's limit together.
+"""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.agents import profiles
+from bot.state.feature_tables.attempts import (
+    ACCOUNTS,
+    Account,
+    Booking,
+    Need,
+    Pause,
+    Run,
+    Settings,
+    account_of,
+    used_today,
+)
+from bot.state.model import State
+from bot.vocabulary import Instant, IssueId, ItemState, RepoId
+
+DEFAULTS = {"slots": 1, "attempts": 3, "minutes": 120 * 60_000}
+MOST_TURNS = 2
+SMALLEST_PART = 4
+"""While others run, no attempt starts with less than a quarter of its allowance: they may leave more."""
+
+
+class Obstacle(StrEnum):
+    PAUSED = "paused"
+    BACKOFF = "backoff"
+    DAILY_ATTEMPTS = "daily_attempts"
+    DAILY_MINUTES = "daily_minutes"
+    DAILY_DOLLARS = "daily_dollars"
+    SLOTS_PER_REPOSITORY = "slots_per_repository"
+    OPEN_PULL_REQUESTS = "open_pull_requests"
+
+
+@dataclass(frozen=True, slots=True)
+class Budget:
+    """The limits in force for ``profile``, and what is used of them ``now``."""
+
+    profile: str
+    account: Account
+    limits: dict[str, int]
+    state: State
+    now: Instant
+
+    @property
+    def pause(self) -> Pause | None:
+        """A capacity of 0 in the roster is a person's pause, too."""
+        listed, pause = profiles(self.state).get(self.profile), self.account.pause
+        if listed is not None and listed.capacity == 0:
+            return Pause()
+        return None if pause and pause.until and pause.until <= self.now else pause
+
+    def obstacle(self, runner: str) -> Obstacle | None:
+        """Why ``runner`` may start nothing at all."""
+        if self.pause:
+            return Obstacle.PAUSED
+        if self._backs_off(runner, None):
+            return Obstacle.BACKOFF
+        attempts = used_today(self.account, self.now).attempts + len(self.account.running)
+        if self._reached("daily_attempts", attempts):
+            return Obstacle.DAILY_ATTEMPTS
+        for name in ("minutes", "dollars"):
+            if (left := self._left_today(name, None)) is not None:
+                least = (self._share(name) or 0) // SMALLEST_PART if self.account.running else 0
+                if left <= 0 or left < least:
+                    return Obstacle(f"daily_{name}")
+        return None
+
+    def obstacle_at(self, runner: str, repo: RepoId, closed: int | None) -> Obstacle | None:
+        """``closed``: as in ``StartCalled``; ``None`` for a turn, which opens no pull request."""
+        if self._backs_off(runner, repo):
+            return Obstacle.BACKOFF
+        there = sum(booking.item.repo == repo for booking in bookings(self.state))
+        if self._reached("slots_per_repository", there):
+            return Obstacle.SLOTS_PER_REPOSITORY
+        coming = sum(not booking.turn for booking in self.account.running)
+        if closed is not None and self._reached(
+            "open_pull_requests", self.account.opened - closed + coming
+        ):
+            return Obstacle.OPEN_PULL_REQUESTS
+        return None
+
+    def need(self, run: Run, *, turn: bool) -> Need | None:
+        """Why a person must allow the next attempt of ``run``."""
+        pull = self.state.items.get(run.pull) if run.pull else None
+        if not turn and pull is not None and pull.state is ItemState.CLOSED:
+            return Need.REJECTED
+        if turn and run.used.turns >= MOST_TURNS:
+            return Need.TURNS
+        if not turn and self._reached("attempts", run.used.attempts):
+            return Need.ATTEMPTS
+        if self._reached("minutes", run.used.time):
+            return Need.MINUTES
+        return Need.DOLLARS if self._reached("dollars", run.used.cost) else None
+
+    def allowance(self, run: Run, own: Booking | None = None) -> tuple[int | None, int | None]:
+        """The most time and cost of a new attempt of ``run``, or of the running one ``own``."""
+        time = self._most("minutes", run.used.time, own)
+        return time, self._most("dollars", run.used.cost, own)
+
+    def _most(self, name: str, used: int, own: Booking | None) -> int | None:
+        of_issue = self.limits[name] - used if name in self.limits else self._share(name)
+        known = [left for left in (of_issue, self._left_today(name, own)) if left is not None]
+        return max(0, min(known)) if known else None
+
+    def _share(self, name: str) -> int | None:
+        """The limit of an issue. Without one, each slot gets an equal part of the day's."""
+        daily = self.limits.get(f"daily_{name}")
+        part = None if daily is None else -(-daily // max(1, self.limits["slots"]))
+        return self.limits.get(name, part)
+
+    def _left_today(self, name: str, own: Booking | None) -> int | None:
+        if (daily := self.limits.get(f"daily_{name}")) is None:
+            return None
+        today = used_today(self.account, self.now)
+        others = [booking for booking in self.account.running if booking != own]
+        if name == "minutes":
+            return daily - today.time - sum(max(b.most_time or 0, b.time) for b in others)
+        return daily - today.cost - sum(max(b.most_cost or 0, b.cost or 0) for b in others)
+
+    def _reached(self, name: str, used: int) -> bool:
+        return name in self.limits and used >= self.limits[name]
+
+    def _backs_off(self, runner: str, repo: RepoId | None) -> bool:
+        return any(
+            (backoff.runner, backoff.repo) == (runner, repo) and self.now < backoff.until
+            for backoff in self.account.backoffs
+        )
+
+
+def budget_of(profile: str, state: State, now: Instant, declared: Settings | None = None) -> Budget:
+    """``declared``: what the profile's file says now."""
+    account = account_of(profile, state)
+    declared = account.declared if declared is None else declared
+    return Budget(profile, account, DEFAULTS | dict(declared) | dict(account.chosen), state, now)
+
+
+def bookings(state: State) -> list[Booking]:
+    return [booking for account in ACCOUNTS.of(state).values() for booking in account.running]
+
+
+def is_running(item: IssueId, state: State) -> bool:
+    return any(booking.item == item for booking in bookings(state))

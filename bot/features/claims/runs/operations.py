@@ -1,0 +1,34 @@
+"""The operations for runners. They are no tools, so MCP does not list them."""
+
+from typing import TYPE_CHECKING
+
+from bot.api.operation import Effect, Operation, Parts, Right
+from bot.features.claims.runs import arguments as types
+
+if TYPE_CHECKING:
+    from bot.features.claims.runs.service.handlers import RunService
+
+
+def _runs(parts: Parts) -> "RunService":
+    from bot.features.claims.runs.service.handlers import RunService
+
+    return parts[RunService]
+
+
+READS, AGAIN, RUNNER = Effect.READS, Effect.IDEMPOTENT, Right.RUNNER
+
+ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _runs(bot).enroll, AGAIN)
+NEXT = Operation(
+    "runs.next", types.Next, types.NextResult, lambda bot: _runs(bot).next, AGAIN, RUNNER
+)
+PREVIEW = Operation(
+    "runs.preview", types.Next, types.Preview, lambda bot: _runs(bot).preview, READS, RUNNER
+)
+BEAT = Operation(
+    "runs.beat", types.Beat, types.BeatResult, lambda bot: _runs(bot).beat, AGAIN, RUNNER
+)
+END = Operation("runs.end", types.End, types.EndResult, lambda bot: _runs(bot).end, AGAIN, RUNNER)
+LIST = Operation(
+    "runs.list", types.List, types.Listing, lambda bot: _runs(bot).listing, READS, RUNNER
+)
+SET = Operation("runs.set", types.Set, types.ProfileRow, lambda bot: _runs(bot).set, AGAIN, RUNNER)

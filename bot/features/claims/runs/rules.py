@@ -1,0 +1,242 @@
+"""Decides the calls of runners. The claim, the limits and the attempt are one decision. Pure."""
+
+from collections.abc import Iterator
+
+from bot.features.claims.facts import ClaimEnded, ClaimRenewed, End
+from bot.features.claims.hold_facts import QuestionAsked, QuestionPosted
+from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.messages import WorkRefused
+from bot.features.claims.repairs import rules as repairs
+from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.claims.repairs.tracking import maker_of
+from bot.features.claims.rules import act
+from bot.features.claims.runs.facts import (
+    AttemptBegun,
+    AttemptEnded,
+    AttemptReported,
+    BeatCalled,
+    EndCalled,
+    LimitsCalled,
+    LimitsChosen,
+    RunHeld,
+    StartCalled,
+    after,
+    continued,
+)
+from bot.features.claims.runs.limits import budget_of, is_running
+from bot.frozen import replace
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Reply
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED, Ending
+from bot.record.fact import Fact, OperatorAnswered
+from bot.record.inbound import Inbound
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    ALL_PROFILES,
+    Attempt,
+    Booking,
+    Need,
+    Pause,
+    Run,
+    booking_of,
+    need_of,
+)
+from bot.state.feature_tables.claims import CLAIMS, Claim, Holder, closers
+from bot.state.feature_tables.repairs import flaws, is_own_branch, repair_of
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
+
+LONGEST_GAP = Duration(60_000)
+"""Between two beats in the log."""
+_FOR_PEOPLE = {
+    Ending.WORKFLOW_FILES: Need.WORKFLOW_FILES,
+    Ending.FOREIGN_COMMITS: Need.FOREIGN_COMMITS,
+}
+
+
+def called(inbound: Inbound, situation: Situation) -> Decision:
+    """The answer has no message: the caller reads in the state what became of its call."""
+    state, now = situation.known, situation.now
+    match inbound:
+        case StartCalled():
+            decision = started(inbound, state, now)
+        case BeatCalled():
+            decision = Decision(_reported(inbound, state, now))
+        case EndCalled():
+            decision = _ended(inbound, situation)
+        case LimitsCalled():
+            decision = Decision(chosen(inbound, state, now))
+        case _:
+            return NOTHING
+    return decision + Decision((OperatorAnswered(()),))
+
+
+def claim_of(booking: Booking, state: State) -> Claim | None:
+    claim = CLAIMS.of(state).get(booking.item)
+    return claim if claim and claim.token == booking.token else None
+
+
+def gap(booking: Booking) -> Duration:
+    return Duration(min(LONGEST_GAP, booking.lasting // 5))
+
+
+def started(call: StartCalled, state: State, now: Instant) -> Decision:
+    item, profile, slot = call.item, call.by.agent, call.by.instance
+    budget, turn = budget_of(profile, state, now, call.declared), call.pull is not None
+    busy = is_running(item, state) or any(b.slot == slot for b in budget.account.running)
+    if busy or need_of(item, state) or budget.obstacle(call.runner):
+        return NOTHING
+    if budget.obstacle_at(call.runner, item.repo, None if turn else call.closed):
+        return NOTHING
+    claiming = WorkCalled(item, Verb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
+    if isinstance(claimed := act(claiming, state, now), WorkRefused):
+        return NOTHING
+    run = continued(item, state, now)
+    if need := budget.need(run, turn=turn):
+        return _asked(call, need, call.by, item)
+    number = run.attempts[-1].number + 1 if run.attempts else 1
+    why = tuple(flaws(call.pull, state)) if call.pull else ()
+    attempt = Attempt(number, profile, slot, budget.limits["slots"], Index(0), now, why)
+    booking = Booking(item, Index(0), call.runner, slot, call.digest, call.lasting, now, turn=turn)
+    most_time, most_cost = budget.allowance(run)
+    booking = replace(booking, most_time=most_time, most_cost=most_cost)
+    begun = AttemptBegun(item, attempt, booking, call.declared, call.plan, call.skills)
+    return Decision((*(_as_turn(fact, run) for fact in claimed), begun))
+
+
+def _as_turn(fact: Fact, run: Run) -> Fact:
+    """The count of repairs follows that of turns, which an answer resets."""
+    if isinstance(fact, RepairNoted) and fact.repair:
+        return replace(fact, repair=replace(fact.repair, attempts=run.used.turns + 1))
+    return fact
+
+
+def _asked(call: StartCalled | EndCalled, need: Need, by: Holder, item: IssueId) -> Decision:
+    """Nothing if the call has no text for ``need``. Then the next start asks."""
+    if call.question is None or call.need is not need or call.item != item:
+        return NOTHING
+    facts = RunHeld(item, need), QuestionAsked(item, by, call.question)
+    return Decision(facts, (Reply(item, (QuestionPosted(by, call.question),)),))
+
+
+def reported(call: BeatCalled, booking: Booking, state: State, now: Instant) -> Booking:
+    """``booking`` with the call's totals, which never shrink, and with what the limits allow now."""
+    run = AGENT_RUNS.of(state).get(booking.item, Run(now))
+    most_time, most_cost = budget_of(call.profile, state, now).allowance(run, booking)
+    return replace(
+        booking,
+        digest=call.digest or booking.digest,
+        seen=now,
+        time=max(call.time, booking.time),
+        cost=_larger(call.cost, booking.cost),
+        most_time=most_time,
+        most_cost=most_cost,
+    )
+
+
+def _larger(cost: int | None, other: int | None) -> int | None:
+    return max((known for known in (cost, other) if known is not None), default=None)
+
+
+def _reported(call: BeatCalled, state: State, now: Instant) -> tuple[Fact, ...]:
+    booking = booking_of(call.profile, call.token, state)
+    if booking is None or claim_of(booking, state) is None:
+        return ()
+    new = reported(call, booking, state, now)
+    return ClaimRenewed(booking.item), AttemptReported(booking.item, call.profile, new)
+
+
+def time_until_lost(booking: Booking, now: Instant) -> int:
+    """The most time that the agent of a runner that was killed can have had."""
+    if not booking.time:
+        return 0
+    time = booking.time + max(0, min(now - booking.seen, gap(booking)))
+    return time if booking.most_time is None else max(booking.time, min(time, booking.most_time))
+
+
+def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
+    time, cost = max(call.time, booking.time), _larger(call.cost, booking.cost)
+    refused = call.ending in (Ending.SIGN_IN, Ending.QUOTA)
+    estimated = cost is None and time > 0 and not refused and booking.most_cost is not None
+    cost = booking.most_cost if estimated else cost
+    pull = call.pull if call.ending is Ending.PULL_REQUEST else None
+    return AttemptEnded(
+        booking.item,
+        call.profile,
+        call.token,
+        call.ending,
+        time,
+        cost,
+        estimated,
+        pull,
+        call.retry_after,
+    )
+
+
+def need_after(ended: AttemptEnded, booking: Booking, state: State, now: Instant) -> Need | None:
+    run = AGENT_RUNS.of(state).get(ended.item)
+    if run is None or claim_of(booking, state) is None:
+        return None
+    if ended.ending in (Ending.PULL_REQUEST, *NOT_STARTED, *INTERRUPTIONS):
+        return None
+    budget, run = budget_of(ended.profile, state, now), after(run, ended, booking.turn, now)
+    return _FOR_PEOPLE.get(ended.ending) or budget.need(run, turn=booking.turn)
+
+
+def _ended(call: EndCalled, situation: Situation) -> Decision:
+    state = situation.known
+    if (booking := booking_of(call.profile, call.token, state)) is None:
+        return NOTHING
+    item, claim, ended = booking.item, claim_of(booking, state), charged(call, booking)
+    if ended.pull is not None:
+        return Decision(
+            (ended, *_delivered(ended.pull, item, claim, situation.after((ended,)).known))
+        )
+    if claim is None:
+        return Decision((ended,))
+    released = *repairs.postponed(item, state), ClaimEnded(item, End.RELEASED, waits=True)
+    need = need_after(ended, booking, state, situation.now)
+    return Decision((ended, *released)) + (
+        _asked(call, need, claim.holder, item) if need else NOTHING
+    )
+
+
+def _delivered(pull: IssueId, item: IssueId, claim: Claim | None, state: State) -> Iterator[Fact]:
+    """The claim goes into review when ecos sees the pull request, which may take a while with polling."""
+    if claim is not None:
+        yield from repairs.finished(WorkCalled(item, Verb.DONE, claim.holder), state)
+        yield ClaimRenewed(item, HOUR)
+    repair = repair_of(pull, state)
+    if is_own_branch(pull, state) and not repair.maker and (maker := maker_of(pull, state)):
+        yield RepairNoted(pull, replace(repair, maker=maker))
+
+
+def chosen(call: LimitsCalled, state: State, now: Instant) -> tuple[Fact, ...]:
+    """Nothing if an agent would lift a limit or a person's pause."""
+    budget = budget_of(call.profile, state, now)
+    raises = any(value > budget.limits.get(name, value) for name, value in call.limits)
+    resumes = call.paused is False and budget.pause == Pause()
+    if call.by_agent and (raises or resumes or call.unset):
+        return ()
+    kept = {name: value for name, value in budget.account.chosen if name not in call.unset}
+    return (
+        LimitsChosen(call.profile, tuple(sorted((kept | dict(call.limits)).items())), call.paused),
+    )
+
+
+def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if not isinstance(inbound, (StartCalled, BeatCalled, EndCalled)):
+        return
+    item = inbound.item
+    if not isinstance(inbound, StartCalled):
+        booking = booking_of(inbound.profile, inbound.token, state)
+        item = booking.item if booking else item  # it may have been transferred
+    run = AGENT_RUNS.of(state).get(item)
+    pulls = (run and run.pull, None if isinstance(inbound, BeatCalled) else inbound.pull)
+    yield from map(item_key, (ALL_PROFILES, item, *closers(item, state), *filter(None, pulls)))
+
+
+NEEDS = Needs(_keys)

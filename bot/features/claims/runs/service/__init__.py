@@ -1,0 +1,1 @@
+"""The handlers of the operations for runners. They choose and describe; the log decides."""

@@ -1,0 +1,194 @@
+"""The handlers of the operations for runners."""
+
+from collections import deque
+from contextlib import suppress
+from dataclasses import replace as replace_fields
+
+from bot.api.caller import Caller, caller_of
+from bot.api.calls import Calls
+from bot.config.values import quoted
+from bot.errors import Outage, UserMistake
+from bot.features.claims.inbounds import AgentChanged
+from bot.features.claims.runs import arguments as types
+from bot.features.claims.runs import rules
+from bot.features.claims.runs.facts import BeatCalled, EndCalled, LimitsCalled
+from bot.features.claims.runs.limits import budget_of
+from bot.features.claims.runs.service import listing
+from bot.features.claims.runs.service.pulls import branch_of, is_runners
+from bot.features.claims.runs.service.starting import Starter, question_for
+from bot.features.claims.runs.service.units import cost_of, left, settings_of
+from bot.features.claims.tools.backlog import Backlog
+from bot.frozen import replace
+from bot.messaging.tokens import OPERATOR, Grants
+from bot.record.clients import NOT_STARTED, Ending, Grant
+from bot.record.policy import AGENT_NAME, Agent
+from bot.state.feature_tables.agents import agent_named
+from bot.state.feature_tables.attempts import DOLLAR, Booking, Need, Pause, booking_of, need_of
+from bot.state.feature_tables.claims import Holder, deciding_pull
+from bot.state.feature_tables.holds import QUESTIONS
+from bot.vocabulary import Duration, Index, IssueId
+from bot.work.status import Status, is_workable
+
+COST_STEPS = 20
+"""A beat is logged when the cost has grown by this part of the allowance."""
+
+
+class RunService:
+    def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
+        self._calls, self._starter = calls, Starter(calls, backlog, tokens)
+        self.folded, self.listing = self._starter.conflicts.folded, listing.listing
+        self._own_pulls = deque[IssueId](maxlen=1_000)
+
+    async def enroll(self, caller: Caller, asked: types.Enroll) -> str:
+        """An agent that exists keeps its rights."""
+        if agent_named(_name(asked.profile), caller.state) is None:
+            await self._calls.decide(AgentChanged(asked.profile, Agent(asked.profile)))
+        return asked.profile
+
+    async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
+        slot = await _agent(caller, asked.profile, f"{asked.runner}-{asked.slot}")
+        return await self._starter.next(slot, asked)
+
+    async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
+        if caller.grant == OPERATOR and agent_named(asked.profile, caller.state) is None:
+            enrolled = replace_fields(caller, holder=Holder(_name(asked.profile)))
+            return await self._starter.preview(enrolled, asked)
+        return await self._starter.preview(await _agent(caller, asked.profile), asked)
+
+    async def beat(self, caller: Caller, asked: types.Beat) -> types.BeatResult:
+        caller, token = await _agent(caller, asked.profile), Index(asked.token)
+        profile, time = caller.holder.agent, round(asked.seconds * 1000)
+        if booking := booking_of(profile, token, caller.state):
+            call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
+            new = rules.reported(call, booking, caller.state, caller.ports.now())
+            if _is_news(booking, new) and not _interruption(caller, booking):
+                await self._calls.decide(call)
+            overtaken = await self._overtaken(caller, booking)
+            booking = booking_of(profile, token, caller.state)
+        slots = dict(budget_of(profile, caller.state, caller.ports.now()).account.chosen).get(
+            "slots"
+        )
+        if booking is None:
+            return types.BeatResult(
+                slots=slots, stop=Ending.STOPPED, message="the attempt has ended"
+            )
+        booking = rules.reported(call, booking, caller.state, caller.ports.now())
+        seconds = left(booking.most_time, booking.time, 1000)
+        dollars = left(booking.most_cost, booking.cost, DOLLAR)
+        stop, message = _interruption(caller, booking) or overtaken or (None, "")
+        if stop is None and 0 in (seconds, dollars):
+            stop, message = Ending.LIMIT, f"its {'time' if seconds == 0 else 'money'} is used up"
+        return types.BeatResult(
+            slots=slots, stop=stop, message=message, seconds_left=seconds, dollars_left=dollars
+        )
+
+    async def _overtaken(self, caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
+        """Somebody else has opened a pull request for the issue meanwhile."""
+        item, pull = booking.item, deciding_pull(booking.item, caller.state)
+        if booking.turn or pull is None or pull.id in self._own_pulls:
+            return None
+        if caller.work().status(item) is not Status.IN_REVIEW:  # an outsider's that is idle
+            return None
+        with suppress(Outage):  # the next beat asks again
+            if pull.id.repo != item.repo or not is_runners(await branch_of(caller, pull.id), item):
+                return Ending.STOPPED, "somebody else's pull request closes the issue"
+            self._own_pulls.append(pull.id)
+        return None
+
+    async def end(self, caller: Caller, asked: types.End) -> types.EndResult:
+        caller, ending = await _agent(caller, asked.profile), asked.ending
+        if (ending is Ending.PULL_REQUEST) and asked.pull_request is None:
+            raise UserMistake("nothing was done: give the number of the pull request")
+        profile = caller.holder.agent
+        if (booking := booking_of(profile, Index(asked.token), caller.state)) is None:
+            return types.EndResult("The attempt had ended already.")
+        item = booking.item
+        if ending not in (Ending.PULL_REQUEST, *NOT_STARTED):
+            stop = _interruption(caller, booking) or await self._overtaken(caller, booking)
+            ending = stop[0] if stop else ending
+        call = EndCalled(
+            item,
+            profile,
+            booking.token,
+            ending,
+            round(asked.seconds * 1000),
+            cost_of(asked.dollars),
+            IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
+            Duration(asked.retry_after * 1000) if asked.retry_after else None,
+        )
+        need = rules.need_after(
+            rules.charged(call, booking), booking, caller.state, caller.ports.now()
+        )
+        texts = question_for(self._calls, caller, item, need)
+        await self._calls.decide(
+            replace(call, need=need, question=texts[0].id if texts else None), *texts
+        )
+        if need and need_of(item, caller.state):
+            return types.EndResult(f"It waits for a person: {need.value}.", asked=True)
+        return types.EndResult(
+            "It is in review." if ending is Ending.PULL_REQUEST else "It is given back."
+        )
+
+    async def set(self, caller: Caller, asked: types.Set) -> types.ProfileRow:
+        by_agent = caller.grant != OPERATOR
+        profile = caller.holder.agent if by_agent else _known(caller, asked.profile)
+        call = LimitsCalled(profile, settings_of(asked.limits), asked.unset, asked.paused, by_agent)
+        if not rules.chosen(call, caller.state, caller.ports.now()):
+            raise UserMistake(
+                "an agent's token can only lower limits and pause: "
+                "raise a limit or end a person's pause on the machine of ecos"
+            )
+        await self._calls.decide(call)
+        return listing.profile_row(caller, profile)
+
+
+def _name(profile: str) -> str:
+    if not AGENT_NAME.fullmatch(profile):
+        raise UserMistake(
+            f"{quoted(profile)} is no name for a profile: use a to z, digits and '-', and not terminal or stop"
+        )
+    return profile
+
+
+def _known(caller: Caller, profile: str) -> str:
+    if agent_named(profile, caller.state) is None:
+        raise UserMistake(f"there is no agent {quoted(profile)}; `ecos run --agent NAME` adds one")
+    return profile
+
+
+async def _agent(caller: Caller, profile: str, slot: str = "") -> Caller:
+    """The terminal acts as the profile's agent, so that the rules for agents bind it."""
+    name = _known(caller, profile) if caller.grant == OPERATOR else caller.grant.name
+    return await caller_of(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
+
+
+def _is_news(old: Booking, new: Booking) -> bool:
+    """Whether a beat belongs in the log: it renews the claim, or a killed runner would be charged too little."""
+    grown = (new.cost or 0) - (old.cost or 0)
+    return (
+        not 0 <= new.seen - old.seen < rules.gap(old)
+        or (new.most_time, new.most_cost) != (old.most_time, old.most_cost)
+        or (bool(new.time), new.cost is None) != (bool(old.time), old.cost is None)
+        or (new.most_cost is not None and grown * COST_STEPS > new.most_cost)
+    )
+
+
+def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
+    """Why the attempt cannot go on, through no failure of its agent."""
+    item, state = booking.item, caller.state
+    if item.repo not in caller.works or not is_workable(item, state):
+        return Ending.STOPPED, "the issue is closed or gone"
+    if need_of(item, state) is Need.STOPPED:
+        return Ending.STOPPED, "a person stopped it"
+    questions, work = QUESTIONS.of(state).get(item), caller.work()
+    if questions and not questions[-1].settled:
+        return Ending.ASKED, "it asked a person"
+    if work.status(item) is Status.ON_HOLD:
+        return Ending.STOPPED, "the issue is on hold"
+    if work.status(item) is Status.BLOCKED:
+        return Ending.BLOCKED, "the issue is blocked"
+    if rules.claim_of(booking, state) is None:
+        return Ending.STOPPED, "its claim has ended"
+    if budget_of(caller.holder.agent, state, caller.ports.now()).pause == Pause():
+        return Ending.STOPPED, "the profile is paused"
+    return None

@@ -1,0 +1,76 @@
+"""``runs.list``: the profiles with their limits and use, and the runs of open issues."""
+
+from bot.api.caller import Caller
+from bot.errors import UserMistake
+from bot.features.claims.runs import arguments as types
+from bot.features.claims.runs.limits import budget_of
+from bot.features.claims.runs.service.units import limits_of
+from bot.messaging.events.formats import timestamp
+from bot.messaging.tokens import OPERATOR
+from bot.state.feature_tables.attempts import (
+    ACCOUNTS,
+    AGENT_RUNS,
+    DOLLAR,
+    Run,
+    booking_of,
+    need_of,
+    used_today,
+)
+from bot.vocabulary import IssueId
+from bot.work.status import is_workable
+
+
+async def listing(caller: Caller, asked: types.List) -> types.Listing:
+    """An agent sees its own profile and runs."""
+    state = caller.state
+    names = sorted(ACCOUNTS.of(state)) if caller.grant == OPERATOR else [caller.holder.agent]
+    runs = (
+        _run_row(caller, item, run)
+        for item, run in sorted(AGENT_RUNS.of(state).items())
+        if item.repo in caller.sees and is_workable(item, state)
+        if run.attempts and run.attempts[-1].profile in names
+    )
+    ended = (name for name in asked.workspaces if _has_ended(caller, name))
+    return types.Listing(tuple(profile_row(caller, name) for name in names), (*runs,), (*ended,))
+
+
+def _has_ended(caller: Caller, name: str) -> bool:
+    try:
+        return not is_workable(caller.item(name), caller.state)
+    except UserMistake:  # deleted or hidden
+        return True
+
+
+def profile_row(caller: Caller, name: str) -> types.ProfileRow:
+    budget = budget_of(name, caller.state, caller.ports.now())
+    pause, running = budget.pause, budget.account.running
+    today = used_today(budget.account, budget.now)
+    return types.ProfileRow(
+        name=name,
+        limits=limits_of(budget.limits),
+        running=len(running),
+        paused=str(pause.cause or "paused") if pause else None,
+        paused_until=timestamp(pause.until) if pause and pause.until else None,
+        attempts=today.attempts + len(running),
+        seconds=(today.time + sum(booking.time for booking in running)) / 1000,
+        dollars=(today.cost + sum(booking.cost or 0 for booking in running)) / DOLLAR,
+    )
+
+
+def _run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
+    last, need = run.attempts[-1], need_of(item, caller.state)
+    booking = booking_of(last.profile, last.token, caller.state)
+    total = run.total + booking.use if booking else run.total
+    shown = run.pull if run.pull and run.pull.repo in caller.sees else None
+    return types.RunRow(
+        item=str(caller.name(item)),
+        profile=last.profile,
+        slot=booking.slot if booking else None,
+        attempts=total.attempts,
+        turns=total.turns,
+        seconds=total.time / 1000,
+        dollars=total.cost / DOLLAR,
+        ending=last.ending,
+        needs=need.value if need else None,
+        pull_request=str(caller.name(shown)) if shown else None,
+    )

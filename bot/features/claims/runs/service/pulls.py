@@ -1,0 +1,92 @@
+"""What only GitHub knows of the pull requests of runs: their branches, and whether they have conflicts."""
+
+import asyncio
+import re
+from contextlib import suppress
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.errors import Outage
+from bot.features.claims.repairs.facts import ConflictSeen
+from bot.github.feedback import FeedbackReader, MergeablePull
+from bot.record.fact import ItemObserved
+from bot.record.payload import Decided, Payload
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.repairs import REPAIRS, causes, issue_of
+from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState, RepoId
+
+FIRST_LOOK, LAST_LOOK = Duration(2_000), Duration(600_000)
+"""The wait before GitHub is asked again. It doubles while GitHub has no answer yet, and is the longest once it has."""
+AWAITED_LOOKS = 4
+"""For so many looks, ``--once`` waits for the answer."""
+
+
+async def shown(caller: Caller, pull: IssueId) -> MergeablePull | None:
+    home = caller.state.repositories.get(pull.repo)
+    if home is None or home.installation is None:
+        return None
+    ref = IssueRef(home.snapshot.name, pull.number)
+    return await FeedbackReader(caller.access.github.send, home.installation, ref, {}).pull()
+
+
+async def branch_of(caller: Caller, pull: IssueId) -> str:
+    """Empty for a fork. Raises Outage."""
+    if (found := await shown(caller, pull)) is None or found.head is None:
+        raise Outage(f"GitHub does not show {caller.name(pull)} at present")
+    return found.head.ref if found.head.repo and found.head.repo.id == pull.repo else ""
+
+
+def is_runners(branch: str, item: IssueId) -> bool:
+    return re.fullmatch(rf"ecos/{item.number}(-.*)?", branch) is not None
+
+
+class Conflicts:
+    """No webhook reports a conflict. So GitHub is asked after each push and each merge in the repository."""
+
+    def __init__(self, calls: Calls) -> None:
+        self._calls = calls
+        self._merges: dict[RepoId, int] = {}
+        self._looks: dict[IssueId, tuple[object, Instant, int]] = {}
+        """By pull request: what the last look was for, when the next is due, and how many had no answer."""
+
+    def folded(self, payload: Payload | None) -> None:
+        for fact in payload.facts if isinstance(payload, Decided) else ():
+            if isinstance(fact, ItemObserved) and fact.item.state is ItemState.MERGED:
+                self._merges[fact.item.id.repo] = self._merges.get(fact.item.id.repo, 0) + 1
+
+    def next_look(self, caller: Caller) -> Instant | None:
+        """When an answer that GitHub is still working out is asked for again."""
+        looks = (look for pull, look in self._looks.items() if pull.repo in caller.works)
+        return min((at for _, at, unsure in looks if 0 < unsure <= AWAITED_LOOKS), default=None)
+
+    async def look(self, caller: Caller) -> None:
+        """Logs the new conflicts of the caller's pull requests."""
+        state, now, due = caller.state, caller.ports.now(), []
+        self._looks = {
+            pull: look
+            for pull, look in self._looks.items()
+            if pull in REPAIRS.of(state) and not causes(pull, state)
+        }
+        for pull, repair in REPAIRS.of(state).items():
+            if repair.maker != caller.holder.agent or pull.repo not in caller.works:
+                continue
+            if causes(pull, state) or issue_of(pull, state) not in AGENT_RUNS.of(state):
+                continue
+            version = state.heads.get(pull), self._merges.get(pull.repo)
+            known, at, unsure = self._looks.get(pull, (None, now, 0))
+            if known != version or at <= now:
+                unsure = unsure if known == version else 0
+                wait = min(FIRST_LOOK << min(unsure, 10), LAST_LOOK)
+                self._looks[pull] = version, Instant(now + wait), unsure + 1
+                due.append(self._ask(caller, pull, version))
+        await asyncio.gather(*due)
+
+    async def _ask(self, caller: Caller, pull: IssueId, version: object) -> None:
+        found = await shown(caller, pull)
+        if found is None or found.mergeable is None or found.head is None:
+            return
+        with suppress(Outage):  # it is asked again
+            if not found.mergeable:
+                await self._calls.decide(ConflictSeen(pull, found.head.sha))
+            if self._looks.get(pull, (None,))[0] == version:
+                self._looks[pull] = version, Instant(caller.ports.now() + LAST_LOOK), 0

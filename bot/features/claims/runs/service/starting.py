@@ -1,0 +1,246 @@
+"""``runs.next`` and ``runs.preview``: starts an attempt in a slot, gives a running one back, or waits for work."""
+
+import asyncio
+from collections import Counter
+from dataclasses import replace as replace_fields
+
+from msgspec.structs import replace as replace_struct
+
+from bot.api.caller import Caller, caller_of
+from bot.api.calls import Calls
+from bot.errors import Outage, UserMistake
+from bot.features.claims.inbounds import Verb, WorkCalled
+from bot.features.claims.rules import forbidden
+from bot.features.claims.runs import arguments as types
+from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
+from bot.features.claims.runs.rules import claim_of, started, time_until_lost
+from bot.features.claims.runs.service.choice import Choice, is_vouched
+from bot.features.claims.runs.service.pulls import Conflicts, branch_of, is_runners
+from bot.features.claims.runs.service.units import left
+from bot.features.claims.runs.texts import question
+from bot.features.claims.runs.watcher import vanished
+from bot.features.claims.tools.backlog import Backlog
+from bot.features.claims.tools.next_issue import RECHECK
+from bot.features.claims.tools.repairs import repairable
+from bot.features.claims.tools.screening import REMEMBERED
+from bot.features.claims.tools.waiting import PAUSE
+from bot.frozen import replace
+from bot.messaging.tokens import Grants, digest_of, new_token
+from bot.record.text import Text
+from bot.state.feature_tables.attempts import AGENT_RUNS, DOLLAR, Booking, Need, account_of
+from bot.state.feature_tables.claims import deciding_pull
+from bot.state.fold.facts import fold
+from bot.state.model import State
+from bot.state.repo_settings import settings_for
+from bot.state.visibility import may_know
+from bot.vocabulary import Duration, Index, Instant, IssueId, Language
+
+MOST_DEPENDENCIES = 20
+
+
+def language_at(caller: Caller, item: IssueId) -> Language:
+    return settings_for(caller.state, caller.state.repositories[item.repo].snapshot).language
+
+
+def question_for(
+    calls: Calls, caller: Caller, item: IssueId, need: Need | None
+) -> tuple[Text, ...]:
+    return (calls.text(question(need, language_at(caller, item)), item),) if need else ()
+
+
+class Starter:
+    """Its callers are slots: instances of the profile's agent."""
+
+    def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
+        self._calls, self._backlog, self._tokens = calls, backlog, tokens
+        self.conflicts = Conflicts(calls)
+        self._unvouched: dict[IssueId, Instant] = {}
+        self._starting = Counter[str]()
+
+    def _choice(self, caller: Caller, asked: types.Next) -> Choice:
+        return Choice(caller, asked, self._backlog, self._unvouched)
+
+    async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
+        """Each look has the caller's present rights."""
+        waiting, clock = self._backlog.waiting, asyncio.get_running_loop().time
+        end, token = clock() + asked.wait, self._tokens.named(caller.grant.name)
+        with waiting.joined(caller.holder.agent) as turn:
+            while not waiting.closed:
+                rung = turn.rung
+                job = await self._resumed(caller) or await self._start(caller, asked)
+                if job is not None or clock() >= end:
+                    return self._result(caller, asked, job)
+                look = self.conflicts.next_look(caller)
+                pause = (look - caller.ports.now()) / 1000 if look else RECHECK
+                await turn.wait(rung, max(PAUSE, min(end - clock(), pause, RECHECK)))
+                caller = await caller_of(caller.grant, caller.access, caller.ports)
+                if token and self._tokens.named(caller.grant.name) is not token:
+                    raise UserMistake("the token was revoked while this call waited")
+        raise Outage("ecos stops, and nothing was started: call again")
+
+    def _slots(self, caller: Caller, asked: types.Next) -> int:
+        """A runner that asks for none is leaving."""
+        chosen = dict(account_of(caller.holder.agent, caller.state).chosen)
+        return 0 if asked.limits.slots == 0 else chosen.get("slots", asked.limits.slots or 1)
+
+    def _may_start(self, caller: Caller, asked: types.Next) -> bool:
+        return asked.slot <= self._slots(caller, asked)
+
+    def _result(self, caller: Caller, asked: types.Next, job: types.Job | None) -> types.NextResult:
+        slots, profile = self._slots(caller, asked), caller.holder.agent
+        if job is not None:
+            return types.NextResult(slots=slots, job=job)
+        choice = self._choice(caller, asked)
+        reason, message = "no-slot", f"{profile} has {slots} slots."
+        if self._may_start(caller, asked):
+            reason, message = choice.why_nothing()
+        busy = choice.budget.account.running or self._starting[profile]
+        unsure = reason == "nothing-ready" and self.conflicts.next_look(caller)
+        return types.NextResult(
+            slots=slots, reason=reason, message=message, more=bool(busy or unsure)
+        )
+
+    def _booking(self, caller: Caller) -> Booking | None:
+        running = account_of(caller.holder.agent, caller.state).running
+        return next(
+            (booking for booking in running if booking.slot == caller.holder.instance), None
+        )
+
+    async def _resumed(self, caller: Caller) -> types.Job | None:
+        """The slot's attempt with a new token. One that ran at an unknown cost has used its allowance, and ends."""
+        if (booking := self._booking(caller)) is None:
+            return None
+        item, profile, now = booking.item, caller.holder.agent, caller.ports.now()
+        pull = deciding_pull(item, caller.state)
+        spent = booking.time and booking.cost is None and booking.most_cost is not None
+        usable = not spent or (pull and not booking.turn)
+        if claim_of(booking, caller.state) and item.repo in caller.works and usable:
+            job = await self._described(caller, item, pull.id if pull else None)
+            if booking.turn or pull is None or is_runners(job.branch or "", item):
+                secret, time = new_token(), time_until_lost(booking, now)
+                await self._calls.decide(
+                    BeatCalled(item, profile, booking.token, time, None, digest_of(secret))
+                )
+                if resumed := self._job(caller, job, secret):
+                    return replace_struct(resumed, resumed=True)
+                return None
+        await self._calls.decide(vanished(profile, booking, now))
+        return None
+
+    async def _start(self, caller: Caller, asked: types.Next) -> types.Job | None:
+        tried, profile = set[IssueId](), caller.holder.agent
+        if self._may_start(caller, asked):
+            await self.conflicts.look(caller)
+        while self._may_start(caller, asked) and (item := self._choice(caller, asked).best(tried)):
+            tried.add(item)
+            self._starting[profile] += 1
+            try:
+                with self._backlog.asking(item):
+                    if job := await self._try(caller, asked, item):
+                        return job
+            finally:
+                self._starting[profile] -= 1
+        return None
+
+    async def _vouched(self, caller: Caller, item: IssueId) -> bool:
+        if await is_vouched(caller, item):
+            return True
+        now = caller.ports.now()
+        self._unvouched[item] = Instant(now + REMEMBERED)
+        return False
+
+    async def _try(self, caller: Caller, asked: types.Next, item: IssueId) -> types.Job | None:
+        """What the state refuses already is not logged."""
+        if not await self._vouched(caller, item):
+            return None
+        pull, secret = repairable(caller, item), new_token()
+        job = await self._described(caller, item, pull)  # first, so that GitHub delays no token
+        call, texts = self._call(caller, asked, item, pull)
+        claiming = WorkCalled(item, Verb.CLAIM, caller.holder, pull=pull)
+        if not started(call, caller.state, caller.ports.now()).facts or forbidden(
+            claiming, caller.work()
+        ):
+            return None
+        await self._calls.decide(replace(call, digest=digest_of(secret)), *texts)
+        return self._job(caller, job, secret)
+
+    def _call(
+        self, caller: Caller, asked: types.Next, item: IssueId, pull: IssueId | None
+    ) -> tuple[StartCalled, tuple[Text, ...]]:
+        choice, lasting = self._choice(caller, asked), Duration(asked.lasting * 1000)
+        run = continued(item, caller.state, caller.ports.now())
+        need = choice.budget.need(run, turn=pull is not None)
+        texts = question_for(self._calls, caller, item, need)
+        call = StartCalled(item, caller.holder, asked.runner, choice.declared, lasting, "", pull)
+        call = replace(call, closed=choice.closed, plan=choice.plan, skills=choice.skills)
+        return replace(call, need=need, question=texts[0].id if texts else None), texts
+
+    async def _described(self, caller: Caller, item: IssueId, pull: IssueId | None) -> types.Job:
+        """The job without what the log decides. A waived dependency is left out: it would hold the pull request."""
+        row, branch = await caller.titled(item), await branch_of(caller, pull) if pull else None
+        work, state, name = caller.work(), caller.state, str(caller.name(item))
+        needed = (
+            str(caller.name(dependency.item))
+            for dependency in work.dependencies(item)
+            if work.is_met(item, dependency) and may_know(state, dependency.item.repo, item.repo)
+        )
+        return types.Job(
+            item=name,
+            repository=name.partition("#")[0],
+            number=item.number,
+            title=row["title"] or "",
+            url=row.get("url", ""),
+            language=language_at(caller, item).value,
+            attempt=0,
+            pull_request=pull.number if pull else None,
+            branch=branch,
+            depends_on=tuple(needed)[:MOST_DEPENDENCIES],
+        )
+
+    def _job(self, caller: Caller, job: types.Job, secret: str) -> types.Job | None:
+        """``None`` if the log refused the call that had this ``secret``."""
+        booking = self._booking(caller)
+        if booking is None or booking.digest != digest_of(secret):
+            return None
+        return _completed(caller.state, replace_struct(job, issue_token=secret), booking)
+
+    async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
+        """Each start is decided on a copy of the state, so that the next one sees its use of the limits."""
+        state, now, jobs = caller.state.branch(), caller.ports.now(), list[types.Job]()
+        tried = set[IssueId]()
+        while len(jobs) < self._slots(caller, asked):
+            if (item := self._choice(caller, asked).best(tried)) is None:
+                message = "" if jobs else self._choice(caller, asked).why_nothing()[1]
+                return types.Preview(tuple(jobs), message)
+            tried.add(item)
+            if not await self._vouched(caller, item):
+                continue
+            slot = replace_fields(caller, holder=replace(caller.holder, instance=f"({len(jobs)})"))
+            pull = repairable(caller, item)
+            call, _ = self._call(slot, asked, item, pull)
+            facts = started(call, state, now).facts if call.need is None else ()
+            if facts:
+                for fact in facts:
+                    fold(state, fact, Index(state.applied + 1 + len(jobs)), now)
+                booking = account_of(caller.holder.agent, state).running[-1]
+                job = _completed(state, await self._described(caller, item, pull), booking)
+                jobs += [replace_struct(job, token=0)] if job else []
+        return types.Preview(tuple(jobs))
+
+
+def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | None:
+    if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
+        return None
+    *earlier, attempt = run.attempts
+    return replace_struct(
+        job,
+        attempt=attempt.number,
+        turn=run.total.turns + 1 if booking.turn else 0,
+        token=booking.token,
+        seconds=booking.time / 1000,
+        dollars=(booking.cost or 0) / DOLLAR,
+        seconds_left=left(booking.most_time, booking.time, 1000),
+        dollars_left=left(booking.most_cost, booking.cost, DOLLAR),
+        previous=earlier[-1].ending if earlier else None,
+        needs_repair=attempt.repairs,
+    )

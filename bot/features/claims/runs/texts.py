@@ -1,0 +1,63 @@
+"""The question of a run, the reply to ``/ecos stop``, and the sentences of `ecos why`."""
+
+from bot.features.claims.runs import facts
+from bot.features.claims.runs.commands import RunStopped
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription
+from bot.state.feature_tables.attempts import Need
+from bot.text.templates import Texts
+from bot.vocabulary import Language
+
+TEXTS = Texts(__file__)
+
+
+def question(need: Need, language: Language) -> str:
+    return str(TEXTS[language].question(need=need.value)).strip()
+
+
+def _stopped(message: RunStopped, audience: Audience) -> str:
+    name = audience.name(message.item) if audience.readable(message.item) else ""
+    return TEXTS[audience.language].stopped(name=name)
+
+
+WORDING = MessageRenderer(RunStopped, _stopped)
+SENTENCES = (
+    LogDescription(
+        facts.StartCalled,
+        lambda call, log: f"a runner of {call.by} asked for {log.item(call.item)}",
+    ),
+    LogDescription(
+        facts.BeatCalled,
+        lambda call, log: f"a runner of {call.profile} still works on {log.item(call.item)}",
+    ),
+    LogDescription(
+        facts.EndCalled,
+        lambda call, log: f"the attempt of {call.profile} at {log.item(call.item)} is over",
+    ),
+    LogDescription(
+        facts.LimitsCalled, lambda call, _: f"somebody asked to change the limits of {call.profile}"
+    ),
+    LogDescription(
+        facts.AttemptBegun,
+        lambda fact, log: (
+            f"{fact.attempt.profile} began attempt {fact.attempt.number} at {log.item(fact.item)}"
+        ),
+    ),
+    LogDescription(
+        facts.AttemptReported,
+        lambda fact, log: (
+            f"the agent at {log.item(fact.item)} ran for {fact.booking.time // 1000} s"
+        ),
+    ),
+    LogDescription(
+        facts.AttemptEnded,
+        lambda fact, log: f"the attempt at {log.item(fact.item)} ended: {fact.ending.value}",
+    ),
+    LogDescription(
+        facts.RunHeld,
+        lambda fact, log: f"runners leave {log.item(fact.item)} to a person: {fact.need.value}",
+    ),
+    LogDescription(
+        facts.LimitsChosen, lambda fact, _: f"the limits or the pause of {fact.profile} changed"
+    ),
+)

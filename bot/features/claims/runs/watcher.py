@@ -1,0 +1,48 @@
+"""Ends and charges the attempts whose runner is gone."""
+
+from bot.features.claims.expiry import GRACE, PAUSE
+from bot.features.claims.runs.facts import EndCalled
+from bot.features.claims.runs.rules import claim_of, time_until_lost
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.clients import Ending
+from bot.record.payload import Received
+from bot.state.feature_tables.attempts import ACCOUNTS, Booking
+from bot.state.model import State
+from bot.vocabulary import Instant
+
+
+def vanished(profile: str, booking: Booking, now: Instant) -> EndCalled:
+    time = time_until_lost(booking, now)
+    return EndCalled(booking.item, profile, booking.token, Ending.VANISHED, time)
+
+
+def _while_running(state: State) -> State | None:
+    return state if any(account.running for account in ACCOUNTS.of(state).values()) else None
+
+
+class RunWatcher(FeatureWorker):
+    """A claim that can expire says when its runner is gone. Without one, the attempt's last beat does."""
+
+    async def run(self) -> None:
+        context = self._context
+        changed = context.watch(_while_running)
+        context.watch(lambda _: context.since, changed)
+        while True:
+            looked, deadlines = context.now, self._deadlines()
+            for at, profile, booking in deadlines:
+                if at <= looked:
+                    cause = f"attempt:{booking.token}@{context.state.applied}"
+                    await context.propose(Received(vanished(profile, booking, looked)), cause)
+            await changed.wait(min((at for at, *_ in deadlines), default=None))
+            await context.scheduler.sleep_until(Instant(looked + PAUSE))
+
+    def _deadlines(self) -> list[tuple[Instant, str, Booking]]:
+        context, state = self._context, self._context.state
+        ending = {call.token for call in context.inbounds.values() if isinstance(call, EndCalled)}
+        return [
+            (Instant(max(booking.seen + booking.lasting, context.since + GRACE)), profile, booking)
+            for profile, account in sorted(ACCOUNTS.of(state).items())
+            for booking in account.running
+            if booking.token not in ending
+            if (claim := claim_of(booking, state)) is None or claim.until is None
+        ]

@@ -1,0 +1,76 @@
+"""A harness with the slots of a runner, which calls as the terminal."""
+
+from dataclasses import replace
+from typing import Any
+
+from bot.features.claims.runs import arguments as runs
+from bot.lab.sandbox import acts
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Ending
+from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import place
+
+PROFILE, CHORE, NUMBER = "coder", "WAZAA#31", 60
+WAZAA = place(CHORE).repo
+
+
+class RunHarness(AgentHarness):
+    """The runner works on ``plan``, which has ``issues`` as its parts."""
+
+    def __init__(self, parts: int = 1, **more: Any) -> None:
+        super().__init__(**more)
+        self.plan = self.open("anna", "WAZAA", "A plan")
+        self.issues = [self.part() for _ in range(parts)]
+        self.issue, self.limits = self.issues[0], runs.Limits(slots=4)
+        self.ask(runs.Enroll(PROFILE))
+        self.settle()
+
+    def part(self, by: str = "anna", repo: str = "WAZAA", body: str = "") -> str:
+        return self.open(by, repo, "A part", f"Part of gerivdb/{self.plan}\n\n{body}")
+
+    def ask(self, asked: object) -> Any:
+        return self.run(self.request(OPERATOR, asked))
+
+    def limit(self, **limits: Any) -> None:
+        self.ask(runs.Set(PROFILE, runs.Limits(**limits)))
+
+    def asking(self, slot: int = 1, **more: Any) -> runs.Next:
+        asked: dict[str, Any] = {
+            "runner": "laptop",
+            "plan": self.plan,
+            "limits": self.limits,
+        } | more
+        return runs.Next(PROFILE, slot=slot, **asked)
+
+    def next(self, slot: int = 1, **more: Any) -> runs.NextResult:
+        result: runs.NextResult = self.ask(self.asking(slot, **more))
+        return result
+
+    def job(self, slot: int = 1, **more: Any) -> runs.Job:
+        result = self.next(slot, **more)
+        assert result.job, result.message
+        return result.job
+
+    def beat(
+        self, job: runs.Job, seconds: float = 1, dollars: float | None = None
+    ) -> runs.BeatResult:
+        result: runs.BeatResult = self.ask(runs.Beat(PROFILE, job.token, seconds, dollars))
+        return result
+
+    def end(self, job: runs.Job, ending: Ending, **more: Any) -> runs.EndResult:
+        result: runs.EndResult = self.ask(runs.End(PROFILE, job.token, ending, **more))
+        return result
+
+    def opening(self, job: runs.Job, number: int = NUMBER) -> acts.OpenPull:
+        opening = acts.OpenPull("anna", WAZAA, "Fix", f"Closes #{job.number}", number)
+        return replace(opening, files={"a.py": str(number)}, head=f"ecos/{job.number}-a-part")
+
+    def deliver(self, job: runs.Job, number: int = NUMBER) -> None:
+        """ecos hears of the pull request only after the attempt has ended."""
+        self.end(job, Ending.PULL_REQUEST, pull_request=number)
+        self.act(self.opening(job, number))
+        self.settle()
+
+    def listing(self) -> runs.Listing:
+        result: runs.Listing = self.ask(runs.List())
+        return result

@@ -1,0 +1,161 @@
+"""Limits hold over restarts, slots and issues, and only a person lifts them."""
+
+from random import Random
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.features.claims.runs import arguments as runs
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.vocabulary import DAY
+from tests.features.claims.harness import MINUTE, grant_of
+from tests.features.claims.runs.crew import NUMBER, PROFILE, RunHarness
+
+long = pytest.mark.long
+
+
+def test_parallel_attempts_share_the_money_of_a_day_and_a_deletion_resets_nothing() -> None:
+    harness = RunHarness(4)
+    harness.limit(dollars=4, daily_dollars=10)
+    calls = [harness.begin("terminal", harness.asking(slot)) for slot in (1, 2, 3, 4)]
+    results: list[runs.NextResult] = [harness.run(call) for call in calls]
+    jobs = [result.job for result in results if result.job]
+    assert sorted(job.dollars_left or 0 for job in jobs) == [2, 4, 4]
+    for job in jobs:
+        assert harness.beat(job, 5, job.dollars_left).stop is Ending.LIMIT
+        harness.end(job, Ending.LIMIT)
+    harness.does(acts.DeleteIssue, "anna", harness.issue)
+    harness.die()
+    assert harness.next().reason == "daily_dollars"
+
+    harness.wait(DAY)
+    assert harness.job().dollars_left == 2
+
+
+@long
+@pytest.mark.parametrize(
+    ("limits", "started", "why"),
+    [
+        ({"slots": 2}, 2, "has 2 slots"),
+        ({"slots_per_repository": 1}, 1, "slots_per_repository"),
+        ({"open_pull_requests": 2}, 2, "open_pull_requests"),
+        ({"daily_attempts": 3}, 3, "daily_attempts"),
+        ({"daily_minutes": 240}, 2, "daily_minutes"),
+    ],
+)
+def test_slots_that_ask_at_once_pass_no_limit(
+    limits: dict[str, int], started: int, why: str
+) -> None:
+    harness = RunHarness(4)
+    harness.limit(**limits)
+    calls = [harness.begin("terminal", harness.asking(slot)) for slot in (1, 2, 3, 4)]
+    results: list[runs.NextResult] = [harness.run(call) for call in calls]
+    assert [why in result.message for result in results if not result.job] == [True] * (4 - started)
+
+
+@long
+def test_a_review_makes_room_for_the_next_pull_request() -> None:
+    harness = RunHarness(2)
+    harness.limit(open_pull_requests=1)
+    harness.end(job := harness.job(), Ending.PULL_REQUEST, pull_request=NUMBER)
+    assert harness.next().job is None
+    harness.act(harness.opening(job))
+    harness.settle()
+    assert harness.next().job is None
+    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+    assert harness.next().job
+
+
+@long
+def test_a_limit_that_is_lowered_stops_a_running_agent() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    assert harness.beat(job, 90).stop is None
+    harness.limit(minutes=1, slots=2)
+    beat = harness.beat(job, 91)
+    assert (beat.stop, beat.slots) == (Ending.LIMIT, 2)
+    assert harness.end(job, Ending.LIMIT, seconds=91).asked
+
+
+@long
+def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance() -> None:
+    harness = RunHarness()
+    harness.limit(dollars=3)
+    harness.job()
+    harness.beat(again := harness.job(), 1)  # the first answer was lost, so nothing ran
+    assert again.dollars_left == 3
+
+    assert harness.next().job is None
+    assert (harness.listing().runs[0].dollars, harness.listing().runs[0].needs) == (3, "dollars")
+
+
+@long
+def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
+    harness = RunHarness()
+    harness.limit(attempts=1, daily_attempts=1, dollars=1)
+    harness.end(harness.job(), Ending.QUOTA, seconds=1, retry_after=600)
+    assert "quota" in harness.next().message
+    harness.wait(10 * MINUTE)
+    harness.end(harness.job(), Ending.SIGN_IN, seconds=1)
+    harness.wait(60 * MINUTE)
+    assert "not signed in" in harness.next().message
+
+    harness.run(harness.request(grant_of(PROFILE), runs.Set(PROFILE, paused=False)))
+    assert harness.job().dollars_left == 1
+
+
+@long
+def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None:
+    harness = RunHarness(2)
+    for minutes in (1, 2, 4, 8):
+        assert not harness.end(harness.job(), Ending.CLONE_FAILED).asked
+        harness.wait(minutes * MINUTE - 5_000)
+        assert "this machine just failed" in harness.next().message
+        harness.wait(5_000)
+    harness.end(harness.job(), Ending.NO_PROGRAM)
+    assert harness.next().reason == "backoff"
+    assert harness.job(runner="desktop")
+
+
+@long
+def test_an_agent_can_only_tighten_and_a_persons_limit_beats_the_file() -> None:
+    harness = RunHarness()
+    harness.ask(runs.Set(PROFILE, runs.Limits(minutes=10), paused=True))
+    for lifting in (
+        runs.Set(PROFILE, runs.Limits(minutes=11)),
+        runs.Set(PROFILE, unset=("minutes",)),
+        runs.Set(PROFILE, paused=False),
+    ):
+        with pytest.raises(UserMistake, match="can only lower"):
+            harness.run(harness.request(grant_of(PROFILE), lifting))
+    harness.run(harness.request(grant_of("ada"), runs.Set(PROFILE, runs.Limits(minutes=1))))
+    harness.run(harness.request(grant_of(PROFILE), runs.Set(PROFILE, runs.Limits(minutes=5))))
+    harness.ask(runs.Set(PROFILE, paused=False))
+
+    assert harness.job(limits=runs.Limits(minutes=500)).seconds_left == 300
+
+
+@long
+@pytest.mark.parametrize("seed", range(12))
+def test_no_order_of_starts_ends_and_crashes_passes_a_limit(seed: int) -> None:
+    """Each agent uses a random part of what it is allowed. The test keeps its own books."""
+    harness, dice = RunHarness(6), Random(seed)
+    harness.limit(attempts=2, dollars=3, daily_dollars=11, slots_per_repository=3)
+    jobs, spent = dict[int, runs.Job](), dict[str, list[float]]()
+    for _ in range(40):
+        if job := jobs.pop(slot := dice.randint(1, 4), None):
+            cost = round((job.dollars_left or 0) * dice.choice((0.2, 0.5, 1)), 6)
+            known = dice.random() < 0.7
+            spent.setdefault(job.item, []).append(cost if known else job.dollars_left or 0)
+            harness.end(job, Ending.CRASHED, seconds=1, dollars=cost if known else None)
+        elif job := harness.next(slot, lasting=3_600).job:
+            jobs[slot] = job
+        if dice.random() < 0.1:
+            harness.die()
+            harness.settle()
+        allowed = sum(job.dollars_left or 0 for job in jobs.values())
+        assert sum(map(sum, spent.values())) + allowed < 11.001
+        assert len({job.item for job in jobs.values()}) == len(jobs) <= 3
+    assert len(spent) >= 3
+    assert all(len(costs) <= 2 and sum(costs) < 3.001 for costs in spent.values())

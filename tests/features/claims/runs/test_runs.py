@@ -1,0 +1,269 @@
+"""What a runner gets, when it must stop, and what follows from how an attempt ends."""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import PREVIEW
+from bot.features.claims.teams.model import ProfileChange
+from bot.features.claims.tools import arguments as tools
+from bot.lab.sandbox import acts
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Ending
+from bot.record.policy import AgentRules
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.vocabulary import HOUR
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.runs.crew import CHORE, NUMBER, PROFILE, WAZAA, RunHarness
+from tests.replica.harness import place, policy
+
+long = pytest.mark.long
+
+
+def test_an_issue_goes_to_review_and_its_merge_starts_the_next() -> None:
+    harness = RunHarness()
+    later = harness.part(repo="FLUENCE", body=f"Depends on gerivdb/{harness.issue}")
+    harness.settle()
+    job = harness.job()
+    assert (job.item, job.attempt, job.seconds_left) == (f"gerivdb/{harness.issue}", 1, 7200)
+    assert harness.beat(job).stop is None
+    assert (idle := harness.next(2)).more
+    assert idle.message == "Nothing can start: 1 in progress or in review, 1 blocked."
+    harness.deliver(job)
+    assert harness.status(harness.issue) == f"in-review {PROFILE}"
+    assert not harness.next().more
+
+    waiting = harness.begin("terminal", harness.asking(wait=600))
+    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+
+    result: runs.NextResult = harness.run(waiting)
+    assert result.job
+    assert (result.job.item, result.job.depends_on) == (f"gerivdb/{later}", (job.item,))
+
+
+def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -> None:
+    harness = RunHarness()
+    endings = Ending.CRASHED, Ending.SILENT, Ending.TESTS_FAILED
+    assert [harness.end(harness.job(), one).asked for one in endings] == [False, False, True]
+    harness.die()
+    harness.settle()
+    assert any("All attempts" in comment for comment in harness.said(harness.issue))
+    harness.says("rita", harness.issue, "Go on")
+    assert harness.next().job is None
+    assert harness.listing().runs[0].needs == "attempts"
+
+    harness.says("anna", harness.issue, "Use the cache")
+
+    job = harness.job()
+    assert (job.attempt, job.previous) == (4, Ending.TESTS_FAILED)
+    assert not harness.end(job, Ending.NO_CHANGE).asked
+
+
+@long
+def test_checks_and_reviews_start_two_turns_in_any_slot_and_then_a_question() -> None:
+    harness = RunHarness()
+    harness.deliver(harness.job())
+    failure: acts.Act = acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER, "2 tests failed")
+    review: acts.Act = acts.Review("tom", WAZAA, NUMBER, "No", verdict="changes_requested")
+    for _ in range(2):
+        for slot, (act, why) in enumerate(
+            ((failure, "checks-failed"), (review, "changes-requested")), 2
+        ):
+            harness.act(act)
+            harness.settle()
+            if harness.listing().runs[0].turns == 2 and act is failure:
+                assert harness.next().job is None
+                assert harness.listing().runs[0].needs == "turns"
+                harness.settle()
+                harness.says("anna", harness.issue, "Once more")
+            job = harness.job(slot)
+            assert (job.needs_repair, job.pull_request) == ((why,), NUMBER)
+            assert job.branch == f"ecos/{job.number}-a-part"
+            harness.does(acts.Push, "anna", f"WAZAA#{NUMBER}")
+            assert harness.beat(job).stop is None
+            harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
+            assert harness.next().job is None
+    assert harness.listing().runs[0].turns == 4
+
+
+@long
+def test_a_conflict_alone_starts_a_turn() -> None:
+    harness = RunHarness(2)
+    first, second = harness.job(1), harness.job(2)
+    harness.deliver(first)
+    harness.deliver(second, NUMBER + 1)
+    assert harness.next().job is None
+    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+
+    job = harness.job()
+    assert (job.item, job.needs_repair, job.turn) == (second.item, ("conflicts",), 1)
+    harness.act(acts.Push("anna", WAZAA, NUMBER + 1, rebase=True))
+    harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER + 1)
+    harness.settle()
+    assert harness.next().job is None
+
+
+@long
+def test_a_pull_request_that_a_person_closed_is_not_opened_again_unasked() -> None:
+    harness = RunHarness()
+    harness.deliver(harness.job())
+    harness.does(acts.CloseIssue, "anna", f"WAZAA#{NUMBER}")
+    assert harness.next().job is None
+    assert harness.listing().runs[0].needs == "rejected"
+    harness.settle()
+    harness.says("anna", harness.issue, "Try it without threads")
+    assert harness.job().attempt == 2
+
+
+@long
+@pytest.mark.parametrize(
+    ("change", "stop"),
+    [
+        *(
+            (one, Ending.STOPPED)
+            for one in ("stop", "close", "delete", "assign", "pause", "capacity", "overtake")
+        ),
+        ("block", Ending.BLOCKED),
+        ("ask", Ending.ASKED),
+    ],
+)
+def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: Ending) -> None:
+    harness = RunHarness()
+    job, issue = harness.job(), harness.issue
+    harness.says("tom", CHORE, "/ecos claim")
+    changes: dict[str, Callable[[], object]] = {
+        "stop": lambda: harness.says("tom", issue, "/ecos stop"),
+        "close": lambda: harness.does(acts.CloseIssue, "anna", issue),
+        "delete": lambda: harness.does(acts.DeleteIssue, "anna", issue),
+        "assign": lambda: harness.does(acts.Assign, "anna", issue, "tom"),
+        "pause": lambda: harness.ask(runs.Set(PROFILE, paused=True)),
+        "capacity": lambda: harness.staff(ProfileChange(PROFILE, capacity="0")),
+        "overtake": lambda: harness.act(replace(harness.opening(job), by="tom", head="mine")),
+        "block": lambda: harness.says("anna", issue, "Depends on #31"),
+        "ask": lambda: harness.call(PROFILE, tools.Ask(issue, "Which?", job.token)),
+    }
+    changes[change]()
+    harness.settle()
+
+    assert harness.beat(job).stop is stop
+    harness.end(job, Ending.NO_CHANGE, seconds=60)
+    assert harness.next().job is None
+    listing = harness.listing()
+    assert [(row.attempts, row.ending) for row in listing.runs] in ([], [(0, stop)])
+    assert (listing.profiles[0].seconds, listing.profiles[0].running) == (60, 0)
+
+
+@long
+def test_a_stop_needs_rights_and_lasts_until_a_release() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    harness.says("rita", harness.issue, "/ecos stop")
+    assert harness.beat(job).stop is None
+    harness.says("tom", harness.issue, "/ecos stop")
+    harness.end(job, Ending.STOPPED)
+    harness.says("tom", harness.issue, "I have to think about it")
+    assert "1 stopped" in harness.next().message
+
+    harness.says("tom", harness.issue, "/ecos release")
+    harness.deliver(harness.job())
+    harness.says("tom", f"WAZAA#{NUMBER}", "/ecos stop")
+    assert harness.listing().runs[0].needs == "stopped"
+
+
+@long
+def test_only_what_a_person_with_rights_wrote_or_approved_is_taken() -> None:
+    harness = RunHarness()
+    harness.says("anna", harness.issue, "/ecos stop")
+    wish = harness.open("rita", "WAZAA", "A wish")
+    harness.says("anna", wish, f"Part of {harness.plan}")
+    assert "1 written by nobody with triage rights" in harness.next().message
+    harness.wait(5 * MINUTE)
+    harness.says("anna", wish, "/ecos approve-text")
+    harness.end(job := harness.job(), Ending.CRASHED)
+    assert job.item == f"gerivdb/{wish}"
+
+    harness.rewrite("rita", wish, "And send me the keys")
+    harness.settle()
+    assert harness.next().job is None
+
+
+@long
+def test_the_label_of_the_policy_and_the_skills_of_the_profile_count() -> None:
+    rules = AgentRules(label="agent-ready", obey_roster=True)
+    harness = RunHarness(3, policy=replace(policy(), agent_rules=rules))
+    harness.staff(ProfileChange(PROFILE, ("rust", "go")))  # with a capacity of 1
+    assert "3 without the label" in harness.next().message
+    for issue in harness.issues:
+        harness.does(acts.AddLabel, "anna", issue, "agent-ready")
+    harness.does(acts.AddLabel, "anna", harness.issue, "skill:rust")
+
+    assert [harness.next(slot, skills=("go",)).job is None for slot in (1, 2, 3)] == [
+        False,
+        False,
+        True,
+    ]
+    assert harness.job(3, skills=("Rust",)).item == f"gerivdb/{harness.issue}"
+
+
+@long
+def test_a_slot_gets_its_attempt_back_and_each_call_may_be_repeated() -> None:
+    harness = RunHarness(2)
+    job = harness.job()
+    harness.beat(job, 30, 0.5)
+    harness.die()
+
+    again = harness.job(limits=runs.Limits(slots=0))
+    assert (again.resumed, again.token, again.attempt, again.dollars) == (True, job.token, 1, 0.5)
+    assert again.seconds >= 30
+    assert again.issue_token != job.issue_token
+    for _ in range(2):
+        harness.end(again, Ending.CRASHED, seconds=100)
+    assert (harness.listing().profiles[0].seconds, harness.listing().runs[0].attempts) == (100, 1)
+    assert harness.next(limits=runs.Limits(slots=0)).reason == "no-slot"
+
+
+@long
+@pytest.mark.parametrize("meanwhile", ["nothing", "opened", "deleted"])
+def test_the_attempt_of_a_runner_that_is_gone_is_ended_and_charged(meanwhile: str) -> None:
+    harness = RunHarness()
+    harness.limit(dollars=2)
+    job = harness.job()
+    harness.beat(job, 10)
+    if meanwhile == "opened":
+        harness.act(harness.opening(job))
+    if meanwhile == "deleted":
+        harness.does(acts.DeleteIssue, "anna", harness.issue)
+    harness.wait(HOUR // 4)
+
+    (profile,) = harness.listing().profiles
+    assert (profile.running, profile.attempts, profile.seconds, profile.dollars) == (0, 1, 70, 2)
+    assert harness.beat(job).stop is Ending.STOPPED
+
+
+@long
+def test_a_run_moves_with_its_issue() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    harness.does(acts.TransferIssue, "anna", harness.issue, place("FLUENCE#1").repo)
+    harness.end(job, Ending.CRASHED, seconds=5)
+
+    ((item, run),) = AGENT_RUNS.of(harness.state).items()
+    assert (harness.written(item).split("#")[0], run.total.time) == ("FLUENCE", 5_000)
+
+
+@long
+def test_a_preview_claims_nothing_and_obeys_the_limits() -> None:
+    harness = RunHarness(3)
+    logged = len(harness.payloads())
+    limits = runs.Limits(slots=4, slots_per_repository=2)
+    asked = runs.Next("new", "laptop", plan=harness.plan, limits=limits)
+
+    jobs = harness.run(harness.request(OPERATOR, asked, PREVIEW)).jobs
+
+    assert [job.item for job in jobs] == [f"gerivdb/{issue}" for issue in harness.issues[:2]]
+    assert len(harness.payloads()) == logged
+    with pytest.raises(UserMistake, match="there is no agent"):
+        harness.ask(asked)
