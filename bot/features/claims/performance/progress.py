@@ -54,6 +54,7 @@ class Progress:
     def __init__(self) -> None:
         self.state = state = State().transient()
         self.status: dict[IssueId, Status] = {}
+        self.link_changes = 0
         self._items, self._links = set[IssueId](), set[Link]()
         state.items, state.links = _Watched(self._items), _Watched(self._links)
         state.tables = state.tables.update({one.name: _Watched(self._items) for one in TABLES})
@@ -68,6 +69,7 @@ class Progress:
         self.state = state = evolve.fold(self.state, committed, payload)
         if state.applied in (state.version(keys.POLICY), state.version(keys.REPOSITORIES)):
             self._check_setting()
+        self.link_changes += len(self._links)
         self._items.update(end for link in self._links for end in (link.source, link.target))
         if not self._items:
             return

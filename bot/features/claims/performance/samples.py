@@ -9,6 +9,7 @@ from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.performance.progress import FINISHED, NO_WORK, Progress, Status
 from bot.features.claims.performance.slots import Slots
+from bot.features.claims.runs.facts import AttemptBegun
 from bot.features.drafts import facts as drafts
 from bot.features.drafts.inbounds import BRIEF
 from bot.orchestrator.inputs.command_answer import OPERATOR
@@ -133,6 +134,8 @@ class Samples:
             case ClaimEnded(item, End.EXPIRED | End.UNMERGED as end):
                 for worker in self._progress.status.get(item, NO_WORK).holders:
                     self._add(item, worker, "lapsed" if end is End.EXPIRED else "rework")
+            case AttemptBegun(item, plan=plan, skills=skills):
+                self._slots.aim(item, (plan, skills))
             case drafts.DraftAsked(name, item, _, by):
                 asker = str(TERMINAL) if by.by == OPERATOR else self._named(by.login)
                 self._drafts[name] = item, UNASKED if fact.unasked else asker

@@ -3,7 +3,7 @@
 Slot time is the time of each attempt, and the time in which a slot was free while a ready issue was left for it.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from bot.features.claims.barriers import policy_barrier, required_skills, skill_names
@@ -26,8 +26,8 @@ from bot.work.status import for_readers
 
 GONE = 300_000
 """A runner that has no attempt for longer is taken to have been off, since its last one."""
-RESCAN = 60_000
-"""How old the list of a runner's repositories and of its plan's work may be."""
+RESCAN = 10_000
+"""The least time between two walks through a runner's plan."""
 
 Measured = tuple[IssueId, str, str, int]
 """The issue, the profile, what was measured, and the value."""
@@ -43,9 +43,9 @@ class _Runner:
     slots: int = 0
     busy: int = 0
     seen: Instant = Instant(0)
-    aim: Aim | None = None
-    scanned: Instant = Instant(0)
-    wants: Callable[[IssueId], bool] = lambda _: False
+    aim: Aim = (None, ())
+    scanned: tuple[Instant, object] | None = None
+    planned: set[IssueId] | None = None
     ready: dict[IssueId, None] = field(default_factory=dict)
     unsure: list[Measured] = field(default_factory=list)
 
@@ -81,6 +81,9 @@ class Slots:
             if not runner.busy and now - runner.seen > GONE:
                 del self._runners[key]
                 continue
+            at, setting = runner.scanned or (0, None)
+            if now - at > RESCAN and setting != self._setting(runner):
+                self._scan(runner)
             account = self._accounts.get(runner.profile, Account())
             paused = account.pause and now <= (account.pause.until or now)
             slots = 0 if paused else dict(account.chosen).get("slots", runner.slots)
@@ -143,11 +146,22 @@ class Slots:
         author = item.repo, state.items[item].author.id
         if new := (author not in self._trusted and not approval_of(item, state)):
             self._trusted.add(author)
-        aim = self._aims.pop(item, (None, ()))
-        if new or aim != runner.aim or self._now - runner.scanned > RESCAN:
-            runner.aim, runner.scanned = aim, self._now
-            runner.wants = _wanted(attempt.profile, aim, state)
-            runner.ready = {one: None for one in self._progress.status if self._is_for(runner, one)}
+        aim = self._aims.pop(item)
+        if new or aim != runner.aim or runner.scanned is None:
+            runner.aim = aim
+            self._scan(runner)
+
+    def _setting(self, runner: _Runner) -> object:
+        """If this changes, any issue may have become one for ``runner``."""
+        state = self._progress.state
+        plan = runner.aim[0] and self._progress.link_changes
+        return plan, state.policy_hash, agent_named(runner.profile, state)
+
+    def _scan(self, runner: _Runner) -> None:
+        plan, runner.scanned = runner.aim[0], (self._now, self._setting(runner))
+        runner.planned = None if plan is None else {*plan_work(plan, self._progress.state)}
+        items = sorted(runner.planned or ()) or self._progress.status
+        runner.ready = {item: None for item in items if self._is_for(runner, item)}
 
     def _end(self, profile: str, booking: Booking) -> None:
         _, begun = self._running.pop(booking.token)
@@ -167,28 +181,21 @@ class Slots:
             self._found.append((item, attempt.profile, "live", min(live, held) * counted // held))
 
     def _is_for(self, runner: _Runner, item: IssueId) -> bool:
-        state = self._progress.state
-        if not self._progress.status.get(item, NO_WORK).ready or not runner.wants(item):
+        state, skills = self._progress.state, runner.aim[1]
+        if not self._progress.status.get(item, NO_WORK).ready:
+            return False
+        if runner.planned is not None and item not in runner.planned:
             return False
         vouched = (item.repo, state.items[item].author.id) in self._trusted
-        allowed = not policy_barrier(item, state) and not need_of(item, state)
-        return allowed and (vouched or approval_of(item, state) is not None)
-
-
-def _wanted(profile: str, aim: Aim, state: State) -> Callable[[IssueId], bool]:
-    """Whether an issue fits the repositories, plan and skills of a runner."""
-    agent, (plan, skills) = agent_named(profile, state), aim
-    repos = repositories_of(agent, state) if agent else set()
-    planned = None if plan is None else {*plan_work(plan, state)}
-    named = {*skill_names(state), *skills}
-
-    def wants(item: IssueId) -> bool:
-        if item.repo not in repos or (planned is not None and item not in planned):
+        if not (vouched or approval_of(item, state)):
             return False
-        required = required_skills(item, named, state) if skills else None
-        return not required or not required.isdisjoint(skills)
-
-    return wants
+        if policy_barrier(item, state) or need_of(item, state):
+            return False
+        agent = agent_named(runner.profile, state)
+        if agent is None or (agent.repositories and item.repo not in repositories_of(agent, state)):
+            return False
+        required = skills and required_skills(item, {*skill_names(state), *skills}, state)
+        return not required or not {*required}.isdisjoint(skills)
 
 
 def _attempt(booking: Booking, state: State) -> Attempt | None:

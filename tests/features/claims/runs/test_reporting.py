@@ -1,0 +1,218 @@
+"""What people see of runs: the comment on the issue, the brief, and the figures. Time is virtual."""
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.cli.admin.footprint import Footprint
+from bot.cli.agents.performance import _lines
+from bot.features.claims.performance.report import RUNNER, Values, report
+from bot.features.claims.performance.samples import Samples
+from bot.features.claims.runs import arguments as runs
+from bot.github.writes.marker import text_of
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.vocabulary import DAY, Instant
+from tests.features.claims.harness import AGENTS, MINUTE
+from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness
+from tests.features.claims.test_holds import brief
+from tests.replica.harness import place, policy
+
+long = pytest.mark.long
+
+
+def shown(harness: RunHarness, where: str | None = None) -> list[str]:
+    own = harness.own_comments(where or harness.issue)
+    return [text_of(comment.body) for comment in own if "<!-- ecos:run" in comment.body]
+
+
+def writes(harness: RunHarness, since: int) -> list[str]:
+    return [deed.kind for deed in [*harness.deeds()][since:]]
+
+
+def work(harness: RunHarness, minutes: int, *jobs: runs.Job, alive: bool = True) -> None:
+    for minute in range(1, minutes + 1):
+        harness.wait(MINUTE)
+        for job in jobs:
+            harness.beat(job, 60 * minute if alive else 0)
+
+
+def figures(harness: RunHarness, since: int = 0) -> Values:
+    found = report(Samples(harness.history.read(), Instant(since)), RUNNER)
+    assert found.workers[PROFILE] == found.total
+    return found.total
+
+
+def test_a_short_run_costs_one_comment_and_few_writes() -> None:
+    harness = RunHarness()
+    before, job = len([*harness.deeds()]), harness.job()
+    harness.wait(10_000)
+    harness.beat(job, 8, 1.25)
+    harness.deliver(job)
+    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+
+    (text,) = shown(harness)
+    assert text.startswith(f"**An agent opened [WAZAA\\#{NUMBER}](")
+    assert "| 8 s | pull request opened |" in text
+    assert "1.25" not in text
+    assert "laptop" not in text
+    assert len(writes(harness, before)) <= 0, writes(harness, before)
+    assert figures(harness) == {
+        **dict.fromkeys(("attempts", "issues", "merged", "attempts-per-merge"), 1),
+        **dict.fromkeys(("cost", "cost-per-merge"), 1.25),
+        "utilization": pytest.approx(0.8, abs=0.05),
+    }
+
+
+@long
+def test_one_comment_follows_the_attempts_until_a_person_is_asked() -> None:
+    harness = RunHarness()
+    harness.limit(attempts=2)
+    work(harness, 2, job := harness.job())
+    (running,) = shown(harness)
+    assert "An agent works on this issue" in running
+    assert "| running |" in running
+
+    harness.end(job, Ending.TESTS_FAILED)
+    harness.end(harness.job(), Ending.CRASHED)
+    harness.die()
+    harness.settle()
+
+    (ended,) = shown(harness)
+    assert "Its attempts are used up" in ended
+    assert [line.split("|")[-3:-1] for line in ended.splitlines() if PROFILE in line] == [
+        [" 2 min ", " the tests failed "],
+        [" 0 s ", " the agent crashed "],
+    ]
+    assert "has a question" in brief(harness)[0]
+
+
+@long
+def test_the_comment_needs_an_adoption_and_goes_with_it() -> None:
+    harness = RunHarness(policy=replace(policy(adopted=[], language="fr"), agents=AGENTS))
+    harness.end(harness.job(), Ending.NO_CHANGE)
+    harness.settle()
+    assert shown(harness) == []
+
+    harness.says("gerivdb", "WAZAA#29", "/ecos adopt")
+    assert "| aucune modification |" in shown(harness)[0]
+    things = Footprint().things(harness.history, harness.state)
+    assert [one.kind for one in things if one.item == harness.id(harness.issue)].count(
+        "run comment"
+    ) == 1
+
+    harness.does(acts.CloseIssue, "anna", harness.issue)
+    harness.says("gerivdb", "WAZAA#29", "/ecos adopt --stop")
+    assert shown(harness) == []
+
+
+@long
+def test_a_transferred_issue_has_one_comment() -> None:
+    harness = RunHarness()
+    harness.end(harness.job(), Ending.CRASHED)
+    harness.settle()
+    before, to = harness.id(harness.issue), place("FLUENCE#1").repo
+    harness.does(acts.TransferIssue, "anna", harness.issue, to)
+    harness.wait(5 * MINUTE)
+
+    (text,) = shown(harness, harness.written(harness.state.moved[before]))
+    assert "the agent crashed" in text
+
+
+@long
+@pytest.mark.parametrize(
+    ("ending", "said"),
+    [
+        (Ending.SIGN_IN, f"is not signed in. Sign in, and run `ecos run resume {PROFILE}`"),
+        (Ending.PUSH_FAILED, "the push or the pull request failed"),
+    ],
+)
+def test_the_brief_has_a_fault_until_work_goes_on(ending: Ending, said: str) -> None:
+    harness = RunHarness()
+    harness.end(harness.job(), ending)
+    assert said in brief(harness)[0]
+    assert figures(harness)["attempts"] is None
+
+    harness.ask(runs.Set(PROFILE, paused=False))
+    harness.job()
+    assert not any("runner" in line for line in brief(harness))
+
+
+@long
+def test_a_dead_agent_uses_no_slot_time() -> None:
+    harness = RunHarness()
+    work(harness, 10, job := harness.job(), alive=False)
+    assert figures(harness)["utilization"] == 0
+    harness.end(job, Ending.SILENT)
+    assert figures(harness)["utilization"] == 0
+
+
+@long
+def test_a_vanished_runner_is_live_until_its_last_report() -> None:
+    harness = RunHarness()
+    work(harness, 4, harness.job())
+    harness.wait(20 * MINUTE)
+    assert "its runner stopped answering" in shown(harness)[0]
+    assert figures(harness)["utilization"] == pytest.approx(5 / 9, abs=0.05)
+
+
+@long
+@pytest.mark.parametrize(
+    ("others", "slots", "share"),
+    [
+        ([], 4, 1),
+        ([{}], 4, 1 / 2),
+        ([{}] * 5, 4, 1 / 4),
+        ([{}] * 5, 1, 1),
+        ([{"by": "rita"}], 4, 1),
+        ([{"body": "Depends on #29"}], 4, 1),
+    ],
+)
+def test_a_free_slot_counts_while_an_issue_is_ready_for_it(
+    others: list[dict[str, Any]], slots: int, share: float
+) -> None:
+    harness = RunHarness()
+    job = harness.job()
+    harness.limit(slots=slots)
+    for other in others:
+        harness.part(**other)
+    harness.open("anna", "WAZAA", "Of no plan")
+    work(harness, 30, job)
+    harness.end(job, Ending.CRASHED)
+    assert figures(harness)["utilization"] == pytest.approx(share, abs=0.02)
+
+
+@long
+def test_a_short_gap_counts_and_a_night_does_not() -> None:
+    harness = RunHarness()
+    for gap, ending in ((4 * MINUTE, Ending.CRASHED), (DAY, Ending.CRASHED), (0, Ending.CRASHED)):
+        start, job = harness.now, harness.job()
+        work(harness, 4, job)
+        harness.end(job, ending)
+        harness.wait(gap)
+    assert figures(harness)["utilization"] == pytest.approx(12 / 16, abs=0.02)
+    recent = figures(harness, start + MINUTE)
+    assert recent["attempts"] == 1
+    assert recent["utilization"] == pytest.approx(1, abs=0.02)
+
+
+@long
+def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> None:
+    harness = RunHarness(2)
+    first, second = harness.job(1), harness.job(2)
+    harness.end(first, Ending.CRASHED, dollars=1)
+    harness.beat(again := harness.job(1), 1, 2)
+    harness.deliver(again)
+    harness.beat(second, 1, 4)
+    harness.deliver(second, NUMBER + 1)
+    assert (figures(harness)["merged"], figures(harness)["cost-per-merge"]) == (0, None)
+    harness.act(acts.MergePull("anna", WAZAA, NUMBER))
+    harness.settle()
+
+    total = figures(harness) | {"utilization": None}
+    result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": total}
+    assert [line.split() for line in _lines(result, RUNNER, 0, claimed=True)][2:4] == [
+        ["Runner", *(figure.name for figure in RUNNER)],
+        ["in", "all", "3", "2", "50.0%", "-", "$7.00", "3.00", "$7.00"],
+    ]
