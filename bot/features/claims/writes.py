@@ -24,6 +24,7 @@ from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.leaving import ThreadLeft
 from bot.state import table
+from bot.state.feature_tables.attempts import is_runners_claim
 from bot.state.feature_tables.claims import (
     CLAIMS,
     MARKS,
@@ -93,10 +94,11 @@ def _needs_comment(item: IssueId, ended: Claim, state: State, now: Instant) -> b
 
 
 def _label(task: Task, action: Refresh, audience: Audience) -> Task:
-    claim = CLAIMS.of(audience.state).get(action.item)
-    present = bool(claim and claim.holder.agent) and adoption.adopted(
-        action.item.repo, audience.state
-    )
+    """A runner's claim gets no label, since the comment of its run shows it."""
+    state, item = audience.state, action.item
+    claim = CLAIMS.of(state).get(item)
+    labelled = bool(claim and claim.holder.agent) and not is_runners_claim(item, state)
+    present = labelled and adoption.adopted(item.repo, state)
     return replace(task, plan=Label(LABEL), present=present)
 
 

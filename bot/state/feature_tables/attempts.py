@@ -4,6 +4,7 @@ from enum import StrEnum
 
 from bot.frozen import dataclass, replace
 from bot.record.clients import Ending
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import open_question
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
@@ -171,6 +172,11 @@ def need_of(item: IssueId, state: State) -> Need | None:
     if run is None or (run.need is not Need.STOPPED and not open_question(item, state)):
         return None
     return run.need
+
+
+def is_runners_claim(item: IssueId, state: State) -> bool:
+    run, claim = AGENT_RUNS.of(state).get(item), CLAIMS.of(state).get(item)
+    return bool(run and claim and any(attempt.token == claim.token for attempt in run.attempts))
 
 
 def account_of(profile: str, state: State) -> Account:

@@ -22,8 +22,8 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.state.feature_tables.attempts import AGENT_RUNS, Need
-from bot.state.feature_tables.claims import CLAIMS, closed_by
+from bot.state.feature_tables.attempts import AGENT_RUNS, Need, is_runners_claim
+from bot.state.feature_tables.claims import closed_by
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.text.mentions import Mention
@@ -70,9 +70,7 @@ def _stop(command: Stop, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "stop", "triage"))
     if not is_workable(item := _issue(item, state), state):
         return Answer(WorkRefused(item, Reason.NO_WORK))
-    run, claim = AGENT_RUNS.of(state).get(item), CLAIMS.of(state).get(item)
-    of_runner = run and claim and any(attempt.token == claim.token for attempt in run.attempts)
-    ended = (ClaimEnded(item, End.REMOVED),) if of_runner else ()
+    ended = (ClaimEnded(item, End.REMOVED),) if is_runners_claim(item, state) else ()
     return Answer(RunStopped(item), (*ended, RunHeld(item, Need.STOPPED)))
 
 

@@ -44,7 +44,7 @@ def figures(harness: RunHarness, since: int = 0) -> Values:
     return found.total
 
 
-def test_a_short_run_costs_one_comment_and_few_writes() -> None:
+def test_a_short_run_costs_one_write() -> None:
     harness = RunHarness()
     before, job = len([*harness.deeds()]), harness.job()
     harness.wait(10_000)
@@ -57,12 +57,32 @@ def test_a_short_run_costs_one_comment_and_few_writes() -> None:
     assert "| 8 s | pull request opened |" in text
     assert "1.25" not in text
     assert "laptop" not in text
-    assert len(writes(harness, before)) <= 0, writes(harness, before)
+    assert writes(harness, before) == ["comment-created"]
     assert figures(harness) == {
         **dict.fromkeys(("attempts", "issues", "merged", "attempts-per-merge"), 1),
         **dict.fromkeys(("cost", "cost-per-merge"), 1.25),
         "utilization": pytest.approx(0.8, abs=0.05),
     }
+
+
+@long
+def test_a_long_run_in_a_plan_costs_at_most_eight_writes() -> None:
+    harness = RunHarness()
+    harness.says("anna", harness.plan, "/ecos track")
+    waiting = harness.part(body=f"Depends on {harness.issue}")
+    harness.settle()
+    harness.does(acts.CloseIssue, "anna", harness.issue)
+    before = len([*harness.deeds()])
+    work(harness, 10, job := harness.job())
+    harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
+    body = f"Closes #{job.number}\nDepends-On: gerivdb/{harness.issue}"
+    harness.act(replace(harness.opening(job), body=body))
+    harness.wait(10 * MINUTE)
+    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+
+    assert not harness.is_open(waiting)
+    made = ["the blocked label is removed", "the pull request", *writes(harness, before)]
+    assert len(made) <= 8, made
 
 
 @long
