@@ -56,7 +56,7 @@ OF_ONE_SYSTEM = re.compile(
 )
 # What only `ecos orchestrate` and the groups of the demo run. They refuse to start on Windows.
 POSIX_ONLY = {
-    "bot/cli/admin/supervised.py": {"os.kill"},
+    "bot/cli/client/supervised.py": {"os.kill"},
     "bot/cluster/group/local.py": {".symlink_to"},
     "bot/lab/demo/pbft_replica.py": {".connect_read_pipe"},
 }

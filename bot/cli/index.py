@@ -85,6 +85,9 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
             "add ada --as octocat",
             "agents",
         ),
+        Entry(
+            "run", "Start coding agents on ready work", "api#12 --agent claude --slots 3", "agents"
+        ),
         Entry("mcp", "Offer the tools of agents over MCP", "", "agents"),
         Entry("team", "Set skills and capacity", "list", "agents"),
         Entry("crewai", "Form a team, assign work, or measure it", "--assign-tasks", "agents"),

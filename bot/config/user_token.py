@@ -45,6 +45,7 @@ def user_auth(
     host: str,
     environment: Mapping[str, str],
     hide: Callable[[Iterable[str]], None] = lambda _: None,
+    use: str = "Polling without an App",
 ) -> UserAuth:
     """``hide`` gets each token before it is used. Raises Misconfigured if there is none."""
 
@@ -55,5 +56,5 @@ def user_auth(
 
     token, source = read()
     if token is None:
-        raise Misconfigured(f"Polling without an App needs your token for {host}: {SIGN_IN}")
+        raise Misconfigured(f"{use} needs your token for {host}: {SIGN_IN}")
     return UserAuth(token, source, lambda: read()[0], wall_clock)

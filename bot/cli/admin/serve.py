@@ -9,8 +9,8 @@ import click
 import structlog
 
 from bot.app import Adapters, Bot
-from bot.cli.admin.supervised import end_with_parent, supervised
 from bot.cli.client.service import as_whom
+from bot.cli.client.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
 from bot.cluster.group.local import Shared
 from bot.config.folder import make_folder

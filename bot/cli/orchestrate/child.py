@@ -12,8 +12,8 @@ from pathlib import Path
 
 import httpx
 
-from bot.cli.admin.supervised import STOP_S
 from bot.cli.client import local_bot
+from bot.cli.client.supervised import STOP_S
 from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared
 from bot.cluster.group.status import UP, GroupStatus
 from bot.config.folder import address_in, local_group_in

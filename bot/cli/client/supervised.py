@@ -1,4 +1,4 @@
-"""What ``ecos serve`` does as a child of ``ecos orchestrate``, which holds the other end of its standard input."""
+"""What a child of ``ecos orchestrate`` does. That command holds the other end of its standard input."""
 
 import os
 import signal

@@ -1,0 +1,240 @@
+"""``ecos run``: starts the runner, or shows what it would start. ``run_control.py`` has its subcommands."""
+
+import asyncio
+from collections.abc import AsyncIterator, Iterator, Mapping
+from contextlib import ExitStack, aclosing, asynccontextmanager
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from textwrap import indent
+from typing import Any
+
+import click
+
+from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
+from bot.cli.agents.run_screen import print_event, screen
+from bot.cli.client import remote
+from bot.cli.client.supervised import end_with_parent
+from bot.cli.output.formatting import one_line, show, show_result
+from bot.cli.terminal import Terminal, json_option, pass_settings
+from bot.config.messaging import read_remote
+from bot.config.settings import read_settings
+from bot.config.user_token import refuse_redirect, user_auth
+from bot.config.variables import texts_of
+from bot.errors import Misconfigured
+from bot.features.claims.operations import CONTEXT
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import ENROLL, LIST, PREVIEW
+from bot.features.claims.tools.arguments import Context
+from bot.github.client import GithubkitClient
+from bot.record.plain import from_plain
+from bot.runner.agents.profiles import Profile, load_profile, load_profiles
+from bot.runner.attempt import CONTEXT_SIZE
+from bot.runner.connection import Connection
+from bot.runner.git.workspace import Workspaces
+from bot.runner.parts import Parts
+from bot.runner.pulls import Pulls
+from bot.runner.slots import Runner
+from bot.system.signals import on_stop_signal
+from bot.system.terminal import join
+
+NO_SANDBOX = (
+    "Warning: a worktree is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
+    "credentials. To prevent that, wrap the profile in a container or bubblewrap: see docs/profiles.md."
+)
+STOPPING = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
+GITHUB_TIMEOUT = 30.0
+FINE, FAILED, INTERRUPTED = 0, 1, 130
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Options:
+    plan: str | None
+    agent: str | None
+    profiles: Path | None
+    slots: int | None
+    once: bool
+    dry_run: bool
+    folder: Path | None
+    child: bool
+
+
+class RunGroup(click.Group):
+    """The first word is a subcommand if it names one, and else the plan."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        if args and args[0] in self.commands:
+            return super().parse_args(ctx, ["", *args])
+        ctx.allow_interspersed_args, ctx.allow_extra_args = True, False
+        return super().parse_args(ctx, args)
+
+
+@click.group(
+    "run",
+    cls=RunGroup,
+    commands=SUBCOMMANDS,
+    invoke_without_command=True,
+    subcommand_metavar="| COMMAND",
+)
+@click.argument("plan", required=False)
+@click.option("--agent", metavar="PROFILE", help="The profile of the agent to start.")
+@click.option(
+    "--slots",
+    type=click.IntRange(1, runs.MOST_SLOTS),
+    help="Agents at a time: 1, or the profile's.",
+)
+@click.option(
+    "--profiles",
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    help="Read profiles from this file, not from your configuration folder.",
+)
+@click.option("--once", is_flag=True, help="Exit when nothing can start without a person.")
+@click.option("--dry-run", is_flag=True, help="Show what would start, with command and prompt.")
+@folder_option
+@click.option("--child", is_flag=True, hidden=True)
+@json_option("One JSON object for each event, or for --dry-run.")
+@click.pass_context
+def run_command(context: click.Context, /, **given: Any) -> int | None:
+    """Start coding agents on ready issues, and open a draft pull request for each.
+
+    With PLAN, an issue, only on its work. It needs the running bot, git, and your GitHub token, from `gh` or GH_TOKEN.
+    On another machine, set ECOS_URL and an agent's ECOS_TOKEN. Ctrl-C stops the agents and keeps their work.
+    """
+    return None if context.invoked_subcommand else _start(Options(**given))
+
+
+@pass_settings
+def _start(environment: Mapping[str, str], options: Options) -> int:
+    if options.agent is None:
+        names = ", ".join(sorted(load_profiles(options.profiles, environment)))
+        raise click.UsageError(f"Name a profile with --agent: {names}")
+    profile = load_profile(options.agent, options.profiles, environment)
+    if options.child:
+        end_with_parent()
+    return asyncio.run((_preview if options.dry_run else _run)(environment, options, profile))
+
+
+@asynccontextmanager
+async def _parts(
+    environment: Mapping[str, str], options: Options, profile: Profile
+) -> AsyncIterator[Parts]:
+    """Raises Outage if no bot runs, and Misconfigured without a token for GitHub."""
+    terminal: Terminal = click.get_current_context().obj
+    deadline = read_remote(texts_of(environment)).deadline
+    bot = Connection(partial(remote.address, environment), deadline)
+    settings = read_settings(environment, complete=False)
+    refuse_redirect(settings, terminal.environment)
+    auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
+    api, folder = settings.github_api_url, folder_of(environment, options.folder)
+    async with aclosing(bot), GithubkitClient(api, auth, timeout=GITHUB_TIMEOUT) as github:
+        pulls = Pulls(github, api, lambda: auth.token.value)
+        yield Parts(
+            profile=profile,
+            bot=bot,
+            folder=folder,
+            pulls=pulls,
+            workspaces=Workspaces(folder.work, pulls, terminal.environment),
+            environment=terminal.environment,
+            report=partial(print_event, terminal.redaction),
+        )
+
+
+def _request(options: Options, profile: Profile, runner: str) -> runs.Next:
+    slots = options.slots or profile.limits.get("slots", 1)
+    request = {
+        "profile": profile.name,
+        "runner": runner,
+        "plan": options.plan,
+        "skills": [name for name, _ in profile.skills],
+        "limits": {**profile.limits, "slots": slots},
+    }
+    try:
+        return from_plain(runs.Next, request)
+    except ValueError as error:
+        raise click.UsageError(str(error)) from None
+
+
+async def _run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
+    async with _parts(environment, options, profile) as parts:
+        parts.check()
+        if texts_of(environment)["ECOS_TOKEN"]:
+            await parts.bot.call(
+                LIST, runs.List()
+            )  # a wrong address is an error now, not an outage
+        else:
+            await parts.bot.call(ENROLL, runs.Enroll(profile.name))
+        with ExitStack() as stack:
+            try:
+                first = parts.folder.is_first_use(profile.name)
+                name = stack.enter_context(parts.folder.named(profile.name))
+            except OSError as error:
+                raise Misconfigured(
+                    f"{parts.folder.root} cannot be used ({error.strerror or error}): name another with --folder"
+                ) from None
+            if first and not profile.wrapped:
+                show(NO_SANDBOX.format(name=profile.name), err=True)
+            runner = Runner(parts, _request(options, profile, name), once=options.once)
+            async with screen(runner):
+                stopped = await _until_stopped(runner)
+    if stopped:
+        return INTERRUPTED if options.once else FINE
+    return FAILED if runner.faults else FINE
+
+
+async def _until_stopped(runner: Runner) -> bool:
+    """Whether a signal ended it."""
+    running, stopped = asyncio.create_task(runner.run()), False
+
+    def stop() -> None:
+        nonlocal stopped
+        if stopped:
+            running.cancel()
+            return
+        stopped = True
+        runner.stop()
+        if any(runner.attempts.values()):
+            show(STOPPING, err=True)
+
+    on_stop_signal(stop)
+    await asyncio.wait([running])
+    if running.cancelled():
+        raise click.Abort
+    running.result()
+    return stopped
+
+
+async def _preview(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
+    async with _parts(environment, options, profile) as parts:
+        found = await parts.bot.call(PREVIEW, _request(options, profile, "dry-run"))
+        jobs = [await _planned(parts, job) for job in found.jobs]
+        lines = [line for job in jobs for line in _lines(job)]
+        show_result({"jobs": jobs, "message": found.message}, filter(None, (*lines, found.message)))
+        parts.check()
+    return FINE
+
+
+async def _planned(parts: Parts, job: runs.Job) -> dict[str, Any]:
+    workspace = await parts.workspace(job)
+    launch, profile = parts.launch(job, workspace), parts.profile
+    context = await parts.bot.call(CONTEXT, Context(job.item, CONTEXT_SIZE))
+    return {
+        "item": job.item,
+        "title": job.title,
+        "attempt": job.attempt,
+        "workspace": workspace.path,
+        "branch": workspace.branch,
+        "setup": [*map(launch.wrapped, profile.setup_for(job.repository))],
+        "command": launch.command(),
+        "test": [*map(launch.wrapped, profile.test_for(job.repository))],
+        "prompt": parts.prompt(job, context),
+    }
+
+
+def _lines(job: Mapping[str, Any]) -> Iterator[str]:
+    yield f"Would start {job['item']}, attempt {job['attempt']}: {one_line(job['title'])}"
+    yield f"  folder   {job['workspace']}"
+    yield f"  branch   {job['branch']}"
+    yield from (f"  set-up   {join(command)}" for command in job["setup"])
+    yield f"  command  {join(job['command'])}"
+    yield from (f"  test     {join(command)}" for command in job["test"])
+    yield f"  prompt\n{indent(job['prompt'], '    ')}"

@@ -1,0 +1,226 @@
+"""The subcommands of ``ecos run``: they show and change runs, from any terminal."""
+
+import json
+import re
+import time
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, get_args
+from urllib.parse import urlsplit
+
+import click
+
+from bot.cli.client import remote
+from bot.cli.client.loopback import speak
+from bot.cli.operations import arguments, exit_code
+from bot.cli.output.formatting import (
+    bare,
+    counted,
+    minute,
+    show,
+    show_json,
+    show_result,
+    wants_json,
+)
+from bot.cli.output.markdown import show_markdown, show_table
+from bot.cli.terminal import json_option, pass_settings
+from bot.config.variables import GITHUB_API, texts_of
+from bot.errors import Misconfigured, UserMistake
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import LIST, SET
+from bot.record.plain import to_plain
+from bot.runner.agents.log import printable
+from bot.runner.folder import Folder
+from bot.system.places import state_folder
+
+NO_RUNS = "No runner has started yet: `ecos run --agent PROFILE` starts one."
+_LIMITS = {
+    "slots": "Agents at a time, for each runner.",
+    "attempts": "For each issue.",
+    "minutes": "For each issue.",
+    "dollars": "For each issue.",
+    "daily_attempts": "For each day (UTC).",
+    "daily_minutes": "For each day (UTC).",
+    "daily_dollars": "For each day (UTC).",
+    "slots_per_repository": "Agents at a time in one repository.",
+    "open_pull_requests": "Start no new issue while so many wait for review.",
+}
+_NAMES = [name.replace("_", "-") for name in get_args(runs.LimitName)]
+
+folder_option = click.option(
+    "--folder",
+    type=click.Path(file_okay=False, path_type=Path),
+    help="For clones, workspaces and logs, in place of your state folder.",
+)
+
+
+def folder_of(environment: Mapping[str, str], given: Path | None) -> Folder:
+    """Each GitHub has its own, since the ids of repositories repeat."""
+    if given is not None:
+        return Folder(given.absolute())
+    api = texts_of(environment)["ECOS_GITHUB_API_URL"].rstrip("/")
+    host = "" if api == GITHUB_API else re.sub(r"[^\w.]+", "-", f"-{urlsplit(api).netloc}")
+    try:
+        return Folder(state_folder(environment) / "ecos" / f"run{host}")
+    except OSError as error:
+        raise Misconfigured(f"{error}: name a folder for workspaces with --folder") from None
+
+
+@click.command("status", short_help="List profiles with their limits, and runs.")
+@json_option()
+@pass_settings
+def status_command(environment: Mapping[str, str]) -> None:
+    """List the profiles with their limits and today's use, and the runs of open issues."""
+    listing = remote.request(environment, LIST, runs.List())
+    if wants_json():
+        show_json({"profiles": to_plain(listing.profiles), "runs": to_plain(listing.runs)})
+        return
+    show("\n".join(line for one in listing.profiles for line in _profile(one)) or NO_RUNS)
+    if listing.runs:
+        show("")
+        head = ("item", "agent", "attempts", "minutes", "cost", "pull request", "state")
+        show_table(head, [*map(_run, listing.runs)])
+
+
+def _profile(row: runs.ProfileRow) -> Iterator[str]:
+    until = f" until {minute(row.paused_until)}" if row.paused_until else ""
+    state = f"paused{until} ({row.paused})" if row.paused else f"{row.running} running"
+    limits = (
+        f"{name.replace('_', '-')} {value:g}"
+        for name, value in to_plain(row.limits).items()
+        if value is not None
+    )
+    yield f"{row.name}: {state}"
+    yield f"  today: {counted(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min, ${row.dollars:.2f}"
+    yield f"  limits: {', '.join(limits) or 'none'}"
+
+
+def _run(row: runs.RunRow) -> tuple[str, ...]:
+    waits = f"needs a person: {row.needs}" if row.needs else str(row.ending or "")
+    return (
+        *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
+        f"${row.dollars:.2f}" if row.dollars else "",
+        row.pull_request or "",
+        f"running in {row.slot}" if row.slot else waits,
+    )
+
+
+def _change(environment: Mapping[str, str], **change: Any) -> None:
+    asked = arguments(runs.Set, change)
+    row = remote.request(environment, SET, asked)
+    show_result(to_plain(row), _profile(row))
+
+
+def _limit_option(name: str) -> click.Option:
+    amount = name.endswith(("minutes", "dollars"))
+    most = runs.MOST_SLOTS if name == "slots" else 1_000_000
+    kind = click.FloatRange(0, most) if amount else click.IntRange(0, most)
+    return click.Option([f"--{name.replace('_', '-')}"], type=kind, metavar="N", help=_LIMITS[name])
+
+
+@click.command("set", params=[*map(_limit_option, _LIMITS)], short_help="Change slots and limits.")
+@click.argument("profile")
+@click.option(
+    "--unset",
+    type=click.Choice(_NAMES),
+    metavar="LIMIT",
+    multiple=True,
+    help="Go back to the profile's value.",
+)
+@json_option()
+@pass_settings
+def set_command(
+    environment: Mapping[str, str], /, profile: str, unset: tuple[str, ...], **limits: float | None
+) -> None:
+    """Change the slots and limits of PROFILE, also while it runs. They override the profile's file and --slots."""
+    if not unset and all(value is None for value in limits.values()):
+        raise click.UsageError("Name what to change, such as --slots 4")
+    names = tuple(name.replace("-", "_") for name in unset)
+    _change(environment, profile=profile, limits=limits, unset=names)
+
+
+@click.command("pause", short_help="Stop a profile's agents, and start no more.")
+@click.argument("profile")
+@json_option()
+@pass_settings
+def pause_command(environment: Mapping[str, str], profile: str) -> None:
+    """Stop the agents of PROFILE, and start no more. Their work is kept."""
+    _change(environment, profile=profile, paused=True)
+
+
+@click.command("resume", short_help="End a pause.")
+@click.argument("profile")
+@json_option()
+@pass_settings
+def resume_command(environment: Mapping[str, str], profile: str) -> None:
+    """End the pause of PROFILE, also one for a sign-in or a quota."""
+    _change(environment, profile=profile, paused=False)
+
+
+@click.command("stop", short_help="Stop the agent on an issue.")
+@click.argument("item")
+@json_option()
+@pass_settings
+def stop_command(environment: Mapping[str, str], item: str) -> int:
+    """Stop the agent on ITEM, as `/ecos stop` does. No other starts there until `/ecos release`."""
+    answer = speak(environment, {"words": ["stop", item]})
+    reply = {"ok": bool(answer.get("done")), "message": answer.get("text", "")}
+    return exit_code(reply, lambda _: show_markdown(str(reply["message"])))
+
+
+@click.command("logs", short_help="Print the output for an issue.")
+@click.argument("item")
+@click.option("-f", "--follow", is_flag=True, help="Wait for more.")
+@folder_option
+@json_option("One JSON string for each line.")
+@pass_settings
+def logs_command(
+    environment: Mapping[str, str], item: str, follow: bool, folder: Path | None
+) -> None:
+    """Print what the agent, the set-up and the tests wrote for ITEM on this machine."""
+    found = folder_of(environment, folder)
+    log, position = found.issue(_logged(found, item)).log, 0
+    _print_from(log.with_name(f"{log.name}.1"), 0)
+    while True:
+        position = _print_from(log, position)
+        if not follow:
+            return
+        time.sleep(0.2)
+
+
+def _logged(folder: Folder, item: str) -> str:
+    """Without the bot, which need not run."""
+    name = re.sub(r"^https?://[^/]+/(.+)/issues/([0-9]+).*", r"\1#\2", bare(item).lower())
+    name, logged = f"#{name}" if name.isdigit() else name, folder.logged()
+    found = [
+        one for one in logged if f"/{one}".endswith(name if name.startswith("#") else f"/{name}")
+    ]
+    if len(found) > 1:
+        raise UserMistake(f"{item} may be {' or '.join(found)}: name one")
+    if not found:
+        others = f"There are logs of {', '.join(logged[:10])}" if logged else "It has no logs"
+        raise UserMistake(f"No agent has run for {item} in {folder.root}. {others}.")
+    return found[0]
+
+
+def _print_from(path: Path, position: int) -> int:
+    """Returns where to go on. A file that is shorter now was begun anew."""
+    with suppress(FileNotFoundError), path.open("rb") as file:
+        position = file.seek(position if path.stat().st_size >= position else 0)
+        lines, end, _ = file.read().rpartition(b"\n")
+        if end:
+            text = printable(lines.decode(errors="replace"))
+            click.echo("\n".join(map(json.dumps, text.split("\n"))) if wants_json() else text)
+        position += len(lines + end)
+    return position
+
+
+SUBCOMMANDS = (
+    status_command,
+    logs_command,
+    set_command,
+    pause_command,
+    resume_command,
+    stop_command,
+)

@@ -1,0 +1,92 @@
+"""What ``ecos run`` shows: a line for each event, and below them on a terminal the table of slots."""
+
+import asyncio
+import json
+import time
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from dataclasses import replace
+from datetime import UTC, datetime
+
+from rich.live import Live
+from rich.table import Table
+
+from bot.cli.output.formatting import one_line, plain, visible, wants_json
+from bot.cli.output.markdown import on_terminal
+from bot.cli.output.styled import cell, console
+from bot.record.clients import Ending
+from bot.runner.attempt import Attempt
+from bot.runner.parts import Event
+from bot.runner.slots import Runner
+from bot.system.tasks import cancel
+from bot.system.terminal import renamed
+
+REFRESH_SECONDS = 0.5
+_HEAD = ("slot", "item", "attempt", "state", "time", "cost")
+_SEE_LOG = (
+    *(Ending.NO_CHANGE, Ending.TESTS_FAILED, Ending.CRASHED, Ending.SILENT),
+    *(Ending.SIGN_IN, Ending.QUOTA, Ending.SETUP_FAILED),
+)
+
+
+def print_event(redact: Callable[[str], str], event: Event) -> None:
+    """With ``print``, whose lines rich keeps above the table."""
+    event = replace(event, detail=redact(event.detail))
+    print(json.dumps(plain(event)) if wants_json() else visible(_line(event)), flush=True)
+
+
+def _line(event: Event) -> str:
+    at = datetime.fromtimestamp(event.at / 1000, UTC).astimezone().strftime("%H:%M:%S")
+    detail = one_line(event.detail)
+    if event.event in ("idle", "notice"):
+        return f"{at}  {renamed(detail)}"
+    words = {
+        "claimed": f"claimed for attempt {event.attempt} in slot {event.slot}",
+        "resumed": f"resumed in slot {event.slot}",
+        "started": "the agent started",
+        "ended": detail,
+    }[event.event]
+    see = renamed(f": see `ecos run logs '{event.item}'`") if event.ending in _SEE_LOG else ""
+    return f"{at}  {event.item}  {words}{see}"
+
+
+@asynccontextmanager
+async def screen(runner: Runner) -> AsyncIterator[None]:
+    if wants_json() or not on_terminal():
+        yield
+        return
+
+    async def refresh() -> None:
+        while True:
+            live.update(table_of(runner), refresh=True)
+            await asyncio.sleep(REFRESH_SECONDS)
+
+    with Live(console=console(), auto_refresh=False, transient=True) as live:
+        refreshing = asyncio.create_task(refresh())
+        try:
+            yield
+        finally:
+            await cancel(refreshing)
+
+
+def table_of(runner: Runner) -> Table:
+    table = Table(box=None, pad_edge=False, header_style="dim", expand=True)
+    for name in _HEAD:
+        table.add_column(name.upper(), no_wrap=True)
+    table.add_column("LAST OUTPUT", no_wrap=True, overflow="ellipsis", ratio=1)
+    for slot, attempt in sorted(runner.attempts.items()):
+        row = _row(attempt) if attempt else ("", "", "waiting", "", "", runner.idle)
+        table.add_row(*map(cell, (str(slot), *row)))
+    return table
+
+
+def _row(attempt: Attempt) -> tuple[str, ...]:
+    job, (minutes, seconds) = attempt.job, divmod(int(time.monotonic() - attempt.began), 60)
+    return (
+        job.item.partition("/")[2],
+        f"{job.attempt} (repair)" if job.turn else str(job.attempt),
+        attempt.activity,
+        f"{minutes}:{seconds:02}",
+        f"${attempt.dollars:.2f}" if attempt.dollars else "",
+        attempt.progress.line[:300] or job.title,
+    )

@@ -1,0 +1,283 @@
+"""One attempt, from its claim to its pull request: prepare, run the agent, judge, push.
+
+Beats renew the claim meanwhile. Each stage is saved when it begins, so that a killed runner goes on from there.
+"""
+
+import asyncio
+import time
+from collections.abc import Callable
+from contextlib import closing, suppress
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.claims.operations import CONTEXT
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import BEAT, END
+from bot.features.claims.tools.arguments import Context
+from bot.record.clients import Ending
+from bot.runner.agents import launch, supervise
+from bot.runner.description import body_of, title_of
+from bot.runner.folder import Saved, Stage
+from bot.runner.git.workspace import ForeignCommits, NeedsPerson, Workspace
+from bot.runner.parts import Event, Parts
+from bot.runner.prompt import Entry
+from bot.system.tasks import cancel, wait_for
+
+BEAT_SECONDS = 2.0
+CLAIM_SECONDS = 300
+"""A claim expires so long after its last beat. If the bot does not answer, the agent is stopped a tenth earlier."""
+GRACE_SECONDS = 20
+"""For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
+CONTEXT_SIZE = 40_000
+_CUT_SHORT = {
+    "silent": Ending.SILENT,
+    "limit": Ending.LIMIT,
+    "sign-in": Ending.SIGN_IN,
+    "quota": Ending.QUOTA,
+}
+_FAULTS: dict[Stage, Ending] = {
+    "prepare": Ending.CLONE_FAILED,
+    "agent": Ending.NO_PROGRAM,
+    "judge": Ending.CRASHED,
+    "push": Ending.PUSH_FAILED,
+}
+"""For an error of git, GitHub or the disk. One while judging uses an attempt: the agent may have caused it."""
+
+
+class Result(NamedTuple):
+    """``output``: of the test command, for the next prompt."""
+
+    ending: Ending
+    detail: str
+    output: str = ""
+    pull_request: int | None = None
+
+
+def _used(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
+    """Seconds and dollars, before this runner took the attempt. The bot does not store each beat."""
+    if saved.token != job.token:
+        return job.seconds, job.dollars
+    dollars = None if saved.dollars is None else max(job.dollars, saved.dollars)
+    return max(job.seconds, saved.seconds), dollars
+
+
+class Attempt:
+    """``activity``, ``progress`` and ``began`` are for the table. ``resize`` hears how many slots the bot wants."""
+
+    def __init__(
+        self, parts: Parts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
+    ) -> None:
+        self.job, self.activity, self.began = job, "preparing", time.monotonic()
+        self.progress = supervise.Progress(self._started)
+        self._resize = resize
+        self._parts, self._slot, self._files = parts, slot, parts.folder.issue(job.item)
+        self._seconds_before, self._dollars_before = _used(job, self._files.read())
+        self._stage: Stage = "prepare"
+        self._ran = self._publishing = False
+        self._stop: asyncio.Future[Result] = asyncio.get_running_loop().create_future()
+
+    @property
+    def seconds(self) -> float:
+        """Above 0 once an agent has started, so that even a silent one is charged."""
+        return self._seconds_before + max(self.progress.alive, 0.001 if self._ran else 0)
+
+    @property
+    def dollars(self) -> float | None:
+        """``None``: an agent ran, and has not said what it cost."""
+        if not self._ran:
+            return self._dollars_before
+        spent = self.progress.dollars
+        return None if spent is None else spent + (self._dollars_before or 0)
+
+    def stop(self, ending: Ending, detail: str) -> None:
+        """A push that has begun is finished, with its pull request."""
+        if not (self._stop.done() or self._publishing):
+            self._stop.set_result(Result(ending, detail))
+
+    async def run(self) -> Result:
+        """Returns when no process is left. Call :meth:`end` then."""
+        self._report(Event(event="resumed" if self.job.resumed else "claimed"))
+        work, beats = asyncio.create_task(self._guarded()), asyncio.create_task(self._beats())
+        try:
+            ends: list[asyncio.Future[Any]] = [work, beats, self._stop]
+            await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
+            if beats.done():
+                beats.result()
+            if not work.done() and self._may_report_cost():
+                await asyncio.wait([work], timeout=GRACE_SECONDS)
+        finally:
+            self.activity = "ending"
+            await cancel(work, beats, again=5)
+        result = self._stop.result() if work.cancelled() else work.result()
+        return self._stop.result() if self._stop.done() else result
+
+    async def end(self, result: Result) -> None:
+        """Tell the bot, which takes the issue back, or waits for its pull request."""
+        name, token, pull = self._parts.profile.name, self.job.token, result.pull_request
+        end = runs.End(name, token, result.ending, self.seconds, self.dollars, pull)
+        answer = await self._parts.bot.insist(END, end)
+        detail = f"{result.detail}. {answer.message}" if answer.asked else result.detail
+        self._report(Event(event="ended", ending=result.ending, detail=detail))
+
+    def _report(self, event: Event) -> None:
+        job = self.job
+        self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
+
+    def _started(self) -> None:
+        self._ran = True
+        self._report(Event(event="started"))
+
+    def _may_report_cost(self) -> bool:
+        gave_back = self._stop.result().ending in (Ending.ASKED, Ending.BLOCKED)
+        return gave_back and self.dollars is None and self.job.dollars_left is not None
+
+    async def _beats(self) -> None:
+        renewed = time.monotonic()
+        while True:
+            await asyncio.sleep(BEAT_SECONDS)
+            if self._stage == "agent":
+                with suppress(OSError):  # the next stage reports it
+                    self._save()
+            sent = time.monotonic()
+            try:
+                await wait_for(self._beat(), CLAIM_SECONDS / 20)
+                renewed = sent
+            except (Outage, TimeoutError):
+                if sent - renewed > 0.9 * CLAIM_SECONDS:
+                    self.stop(Ending.STOPPED, "the claim could not be renewed")
+
+    async def _beat(self, *, insist: bool = False) -> None:
+        """An agent that has finished is judged, even if it ended at its limit."""
+        bot = self._parts.bot
+        beat = runs.Beat(
+            self._parts.profile.name, self.job.token, self.seconds, self.dollars or None
+        )
+        answer = await (bot.insist if insist else bot.call)(BEAT, beat)
+        self._resize(answer.slots)
+        if answer.stop and not (answer.stop is Ending.LIMIT and self._stage in ("judge", "push")):
+            self.stop(answer.stop, answer.message)
+
+    async def _check_claim(self) -> None:
+        await self._beat(insist=True)
+        if self._stop.done():
+            raise asyncio.CancelledError
+
+    def _begin(self, stage: Stage, activity: str) -> None:
+        self._stage, self.activity = stage, activity
+        self._save()
+
+    def _save(self) -> None:
+        dollars = None if self._stage == "agent" and not self._ran else self.dollars
+        saved = replace(self._files.read(), token=self.job.token, stage=self._stage)
+        self._files.write(replace(saved, seconds=self.seconds, dollars=dollars))
+
+    async def _guarded(self) -> Result:
+        """With the issue's lock: the attempt before this one may still be ending its processes."""
+        try:
+            while (lock := self._files.lock()) is None:  # noqa: ASYNC110 another process may hold it
+                await asyncio.sleep(0.05)
+            with closing(lock):
+                result = await self._attempt()
+                self._remember(result)
+                return result
+        except launch.CannotStart as error:
+            return Result(Ending.NO_PROGRAM, str(error))
+        except ForeignCommits as error:
+            return Result(Ending.FOREIGN_COMMITS, str(error))
+        except NeedsPerson as error:
+            return Result(Ending.WORKFLOW_FILES, str(error))
+        except (Outage, OSError) as error:
+            return Result(_FAULTS[self._stage], str(error))
+
+    def _remember(self, result: Result) -> None:
+        if result.ending in (Ending.SETUP_FAILED, Ending.SIGN_IN, Ending.QUOTA):
+            return
+        failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
+        self._files.write(replace(self._files.read(), failure=failure, output=result.output))
+
+    async def _attempt(self) -> Result:
+        saved, job = self._files.read(), self.job
+        context = asyncio.create_task(self._context())
+        try:
+            workspace = await self._parts.workspace(job)
+            await supervise.end_leftovers(self._launch(workspace))
+            if saved.token == job.token and saved.stage in ("judge", "push"):
+                return await self._judge(workspace, passed_before=saved.stage == "push")
+            if self.dollars is None and job.dollars_left is not None:
+                return Result(Ending.CRASHED, "its runner was killed, and the cost is not known")
+            conflicts = await workspace.prepare()
+            if failure := await self._set_up(workspace):
+                return failure
+            unpushed = (
+                job.previous is Ending.PUSH_FAILED and saved.stage == "push" and saved.failure
+            )
+            if not conflicts and (unpushed or job.needs_repair == ("conflicts",)):
+                result = await self._judge(workspace, passed_before=True)
+                if result.ending is not Ending.TESTS_FAILED:
+                    return result
+                self._remember(result)
+            return await self._work(workspace, self._parts.prompt(job, await context, conflicts))
+        finally:
+            await cancel(context)
+
+    async def _context(self) -> Entry:
+        """The agent's own token sees only what the issue's readers may. It ends with the claim."""
+        asked = Context(self.job.item, CONTEXT_SIZE)
+        try:
+            return await self._parts.bot.insist(CONTEXT, asked, self.job.issue_token)
+        except (Misconfigured, UserMistake) as refusal:
+            await self._check_claim()
+            raise Outage(f"cannot read {self.job.item}: {refusal}") from None
+
+    def _launch(self, workspace: Workspace) -> launch.Job:
+        return self._parts.launch(self.job, workspace)
+
+    async def _set_up(self, workspace: Workspace) -> Result | None:
+        if workspace.needs_setup and self._parts.profile.setup_for(self.job.repository):
+            self.activity = "setting up"
+            ended = await supervise.run_setup(self._launch(workspace))
+            if ended.kind != "exited":
+                return Result(Ending.SETUP_FAILED, ended.detail)
+            await workspace.set_up_done()
+        return None
+
+    async def _work(self, workspace: Workspace, prompt: str) -> Result:
+        """The exit code only explains a failure."""
+        self._begin("agent", "working")
+        ended = await supervise.run_agent(self._launch(workspace), prompt, self.progress)
+        if self._stop.done():
+            return self._stop.result()
+        if ended.kind in _CUT_SHORT:
+            return Result(_CUT_SHORT[ended.kind], ended.detail)
+        result = await self._judge(workspace)
+        if ended.kind == "crashed" and result.ending in (Ending.NO_CHANGE, Ending.TESTS_FAILED):
+            return Result(Ending.CRASHED, f"{ended.detail}, and {result.detail}", result.output)
+        return result
+
+    async def _judge(self, workspace: Workspace, *, passed_before: bool = False) -> Result:
+        """``passed_before``: the agent has done its part, and it may be on GitHub already."""
+        self._begin("push" if passed_before else "judge", "testing")
+        changes = await workspace.collect()
+        if not changes.files or (self.job.turn and not (changes.edited or passed_before)):
+            await self._check_claim()  # it may have asked a question
+            return Result(Ending.NO_CHANGE, "nothing was changed")
+        if changes.conflicts:
+            return Result(Ending.TESTS_FAILED, "conflict markers are left")
+        if tested := bool(self._parts.profile.test_for(self.job.repository)):
+            async with workspace.testing():
+                ended = await supervise.run_tests(self._launch(workspace))
+            if ended.kind != "exited":
+                await self._check_claim()
+                return Result(Ending.TESTS_FAILED, ended.detail, ended.output)
+        self._begin("push", "pushing")
+        await self._check_claim()
+        return await self._publish(workspace, tested=tested)
+
+    async def _publish(self, workspace: Workspace, *, tested: bool) -> Result:
+        job, self._publishing = self.job, True
+        await workspace.push()
+        body = body_of(job, self._parts.profile.name, tested=tested)
+        pull = await self._parts.pulls.open(workspace.ref, workspace.branch, title_of(job), body)
+        detail = f"{'opened' if pull.created else 'updated'} {job.repository}#{pull.number}"
+        return Result(Ending.PULL_REQUEST, detail, pull_request=pull.number)

@@ -1,0 +1,122 @@
+"""The runner's private folder, which all runners of a user share. Methods raise OSError.
+
+``runners/`` has a name and a lock for each process, ``issues/`` what is kept between attempts, ``logs/`` the
+output, and ``work/`` the clones and workspaces.
+"""
+
+import re
+import secrets
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from dataclasses import dataclass
+from itertools import count
+from pathlib import Path
+from typing import Literal
+
+import msgspec
+
+from bot.system.files import remove_file, remove_tree, replace_file
+from bot.system.locks import FileLock
+from bot.system.private_files import make_private_folder, write_private
+
+Stage = Literal["prepare", "agent", "judge", "push"]
+
+LOG_DAYS = 30
+"""A log is removed when nothing was added for so long."""
+_LOG = re.compile(r"(.+)\+(.+)\+([0-9]+)\.log")
+
+
+@dataclass(slots=True)
+class Saved:
+    """The newest attempt on an issue. ``token``: its claim's. ``stage``: what it began last.
+
+    ``failure`` and ``output`` are for the next prompt.
+    """
+
+    token: int = 0
+    stage: Stage = "prepare"
+    seconds: float = 0
+    dollars: float | None = 0
+    failure: str = ""
+    output: str = ""
+
+
+class IssueFiles:
+    """The agent may write in ``scratch``, and in nothing else of these."""
+
+    def __init__(self, root: Path, item: str) -> None:
+        name = re.sub("[/#]", "+", item.lower())
+        self.scratch, self.log = root / "issues" / name, root / "logs" / f"{name}.log"
+        self._saved, self._new, self._lock = (
+            root / "issues" / f"{name}.{suffix}" for suffix in ("json", "new", "lock")
+        )
+
+    def lock(self) -> FileLock | None:
+        """``None`` while another slot or runner uses the issue's workspace."""
+        with suppress(BlockingIOError):
+            return FileLock(self._lock)
+        return None
+
+    def read(self) -> Saved:
+        """A file that is missing or damaged costs only the work of resuming."""
+        with suppress(OSError, msgspec.DecodeError):
+            return msgspec.json.decode(self._saved.read_bytes(), type=Saved)
+        return Saved()
+
+    def write(self, saved: Saved) -> None:
+        self._new.write_bytes(msgspec.json.encode(saved))
+        replace_file(self._new, self._saved)
+
+    def remove(self) -> None:
+        """The log stays."""
+        remove_tree(self.scratch)
+        remove_file(self._saved)
+
+
+@dataclass(frozen=True, slots=True)
+class Folder:
+    root: Path
+
+    @property
+    def work(self) -> Path:
+        return self.root / "work"
+
+    def issue(self, item: str) -> IssueFiles:
+        """``item``: ``owner/name#12``."""
+        return IssueFiles(self.root, item)
+
+    @contextmanager
+    def named(self, profile: str) -> Iterator[str]:
+        """A name that no other runner has. After a restart it is the same, so the runner gets its attempts back."""
+        for folder in (
+            self.root,
+            *(self.root / name for name in ("runners", "issues", "logs", "work")),
+        ):
+            make_private_folder(folder)
+        for nth in count(1):
+            path = self.root / "runners" / f"{profile}-{nth}"
+            try:
+                lock = FileLock(Path(f"{path}.lock"))
+            except BlockingIOError:
+                continue
+            with closing(lock):
+                name = path.read_text("ascii", "replace") if path.exists() else ""
+                if not re.fullmatch("[0-9a-f]{8}", name):
+                    write_private(path, name := secrets.token_hex(4))
+                yield name
+            return
+
+    def is_first_use(self, profile: str) -> bool:
+        return not (self.root / "runners" / f"{profile}-1").exists()
+
+    def logged(self) -> list[str]:
+        """The issues that have a log."""
+        names = (_LOG.fullmatch(path.name) for path in sorted(self.root.glob("logs/*.log")))
+        return [f"{name[1]}/{name[2]}#{name[3]}" for name in names if name]
+
+    def remove_old_logs(self) -> None:
+        for path in self.root.glob("logs/*"):
+            with suppress(FileNotFoundError):  # another runner was faster
+                if time.time() - path.stat().st_mtime > LOG_DAYS * 86_400:
+                    remove_file(path)

@@ -1,0 +1,88 @@
+"""What all slots of a runner share, and what they report."""
+
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Literal
+
+from bot.errors import Misconfigured
+from bot.features.claims.runs.arguments import Job
+from bot.record.clients import Ending
+from bot.runner.agents import launch
+from bot.runner.agents.profiles import Profile
+from bot.runner.connection import Connection
+from bot.runner.folder import Folder
+from bot.runner.git.workspace import Workspace, Workspaces
+from bot.runner.prompt import Entry, Situation, prompt_for
+from bot.runner.pulls import Pulls
+from bot.system.clock import wall_clock
+from bot.system.places import find_program
+from bot.system.terminal import join
+from bot.vocabulary import Instant, IssueRef, RepoName
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Event:
+    """``started``: the agent's process is alive. ``detail`` is for people, and may name folders of this machine."""
+
+    at: Instant = field(default_factory=wall_clock)
+    slot: int | None = None
+    event: Literal["claimed", "resumed", "started", "ended", "idle", "notice"]
+    item: str | None = None
+    attempt: int | None = None
+    ending: Ending | None = None
+    detail: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Parts:
+    """``environment``: the runner's own, of which an agent gets little."""
+
+    profile: Profile
+    bot: Connection
+    folder: Folder
+    pulls: Pulls
+    workspaces: Workspaces
+    environment: Mapping[str, str]
+    report: Callable[[Event], None]
+
+    def check(self) -> None:
+        """Raise Misconfigured for a missing program, before an issue is claimed for nothing."""
+        if find_program("git") is None:
+            raise Misconfigured("`ecos run` needs git, which is not on the PATH: install it")
+        root = self.folder.root
+        with suppress(launch.NotInWorkspace):
+            launch.Job(self.profile, "", root, root, root, root, self.environment).check()
+
+    async def workspace(self, job: Job) -> Workspace:
+        ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
+        return await self.workspaces.of(ref, job.title, job.branch)
+
+    def launch(self, job: Job, workspace: Workspace) -> launch.Job:
+        """How the profile's commands run for ``job``."""
+        files = self.folder.issue(job.item)
+        return launch.Job(
+            self.profile,
+            job.repository,
+            workspace.path,
+            workspace.shared,
+            files.scratch,
+            files.log,
+            self.environment,
+            variables={
+                "ECOS_URL": self.bot.url,
+                "ECOS_TOKEN": job.issue_token,
+                "ECOS_ITEM": job.item,
+                "ECOS_CLAIM": str(job.token),
+                "ECOS_ATTEMPT": str(job.attempt),
+                "ECOS_TURN": str(job.turn),
+            },
+            dollars=job.dollars_left,
+            minutes=None if job.seconds_left is None else job.seconds_left / 60,
+        )
+
+    def prompt(self, job: Job, context: Entry, conflicts: Sequence[str] = ()) -> str:
+        saved = self.folder.issue(job.item).read()
+        tests = " && ".join(map(join, self.profile.test_for(job.repository)))
+        now = Situation(job.item, job.turn > 0, tests, conflicts, saved.failure, saved.output)
+        return prompt_for(now, context)

@@ -1,0 +1,92 @@
+"""``ecos run`` without a bot: what a new user is told, and the logs."""
+
+import json
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from bot.cli.main import main
+from bot.runner.folder import Folder
+
+Run = Callable[..., tuple[int, str]]
+ELSEWHERE = {"ECOS_URL": "http://127.0.0.1:1", "ECOS_TOKEN": "ecos_00"}
+"""No test gets as far as calling it."""
+
+
+@pytest.fixture
+def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> Run:
+    monkeypatch.chdir(tmp_path)
+    profiles = {"mine": {"command": [sys.executable]}, "lost": {"command": ["no-such-agent"]}}
+    (tmp_path / "ecos").mkdir()
+    (tmp_path / "ecos/profiles.yml").write_text(json.dumps(profiles), "utf-8")
+    places = dict.fromkeys(("ECOS_DATA_DIR", "XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path))
+
+    def run(*arguments: str, **variables: str) -> tuple[int, str]:
+        return main(("run", *arguments), places | variables), "".join(capfd.readouterr())
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("line", "variables", "code", "words"),
+    [
+        ("", {}, 2, "Name a profile with --agent: "),
+        ("--agent mien", {}, 2, "mine"),
+        ("api#1 --agent mine --slots 0", {}, 2, "--slots"),
+        ("api#1 --agent mine", {}, 1, "start it with `ecos serve`"),
+        ("status", {}, 1, "start it with `ecos serve`"),
+        ("set mine", {}, 2, "Name what to change"),
+        ("--agent lost", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "needs the program no-such-agent"),
+        ("logs api#1", {}, 1, "No agent has run for api#1"),
+    ],
+)
+def test_an_error_says_what_to_do(
+    run: Run, line: str, variables: dict[str, str], code: int, words: str
+) -> None:
+    ended, said = run(*line.split(), **variables)
+
+    assert ended == code
+    assert words in said
+
+
+def test_it_needs_a_token_for_github(run: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PATH", "")
+
+    assert run("--agent", "mine", **ELSEWHERE) == (
+        2,
+        "`ecos run` needs your token for github.com: run `gh auth login`, or set GH_TOKEN\n",
+    )
+
+
+def test_logs_are_found_by_any_name_of_the_issue(run: Run, tmp_path: Path) -> None:
+    folder = Folder(tmp_path / "ecos/run")
+    with folder.named("mine"):
+        for item in ("acme/Api#12", "acme/my-api#12", "acme/api#112"):
+            folder.issue(item).log.write_bytes(f"\x1b[2Jof {item}\n".encode())
+    Path(f"{folder.issue('acme/api#12').log}.1").write_bytes(b"older\n")
+
+    for name in ("API#12", "acme/api#12", "https://github.com/acme/api/issues/12"):
+        assert run("logs", name) == (0, "older\nof acme/Api#12\n")
+    assert run("logs", "112", "--json") == (0, '"of acme/api#112"\n')
+    assert run("logs", "12") == (1, "12 may be acme/api#12 or acme/my-api#12: name one\n")
+
+
+def test_runners_have_different_names_and_get_them_again(tmp_path: Path) -> None:
+    folder = Folder(tmp_path)
+    with folder.named("a") as first, folder.named("a") as second, folder.named("b") as other:
+        assert len({first, second, other}) == 3
+    with folder.named("a") as again:
+        assert again == first
+
+
+@pytest.mark.long
+def test_the_runner_loads_neither_state_nor_orchestrator() -> None:
+    code = "import sys, bot.runner.slots; print(*sys.modules)"
+
+    loaded = subprocess.check_output([sys.executable, "-c", code], encoding="utf-8").split()
+
+    assert "bot.runner.attempt" in loaded
+    assert [name for name in loaded if name.startswith(("bot.state", "bot.orchestrator"))] == []
