@@ -123,6 +123,34 @@ async def test_a_ledger_becomes_a_group_that_outlives_its_leader(tmp_path: Path)
 
 
 @pytest.mark.long
+async def test_only_a_name_in_the_users_profiles_gets_a_runner(tmp_path: Path) -> None:
+    (tmp_path / "config/ecos").mkdir(parents=True)
+    profiles = "coder: {command: [git, --version]}\nlate: {command: [no-such-program]}\n"
+    (tmp_path / "config/ecos/profiles.yml").write_text(profiles)
+    more = {
+        name: str(tmp_path / name[4:-5].lower()) for name in ("XDG_CONFIG_HOME", "XDG_STATE_HOME")
+    }
+    more |= {"GH_TOKEN": "ghp_" + 36 * "0", "PATH": os.environ["PATH"]}
+    started = r"the runner of coder is started \(pid (\d+)"
+    async with sandbox(tmp_path) as plain:
+        life = replace(plain, environment={**plain.environment, **more})
+        async with orchestrated(life, "--agents coder,claude") as run:
+            await run.says("Runners +coder: ")
+            first = int((await run.says(started))[1])
+            log = tmp_path / "data/logs/runners/coder.log"
+            await until(lambda: "no sandbox" in log.read_text(), run.process)
+            since = len(run.lines)
+            os.kill(first, SIGKILL)
+            second = int((await run.says(started, since))[1])
+            await run.ecos("orchestrate", "--add", "late")
+            await run.says("the runner of late is not restarted: .*no-such-program")
+            assert "coder" in await run.ecos("agent", "list")
+            assert "runner of claude" not in "".join(run.lines)
+            run.process.kill()
+            await until(lambda: not any(map(alive, (second, *run.pids.values()))))
+
+
+@pytest.mark.long
 async def test_members_share_the_port_of_the_dashboard(tmp_path: Path) -> None:
     (port,) = free_ports(1)
     async with sandbox(tmp_path) as plain:
