@@ -15,13 +15,17 @@ import pytest
 from bot.api import handlers
 from bot.api.arguments import Arguments, Status
 from bot.api.caller import Caller
-from bot.api.operation import Effect
+from bot.api.operation import Effect, Operation
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import WorkCalled
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.facts import StartCalled
+from bot.features.claims.runs.operations import BEAT, END, LIST, NEXT, PREVIEW, SET
 from bot.features.claims.teams import offers, team_input
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import backlog, inbox
+from bot.features.claims.tools import service as claim_tools
 from bot.features.links import handlers as meanings
 from bot.features.links.handlers import LinkCalled
 from bot.features.links.operations import LINK, Link
@@ -31,9 +35,12 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging import access
 from bot.messaging.events.formats import timestamp
+from bot.messaging.tokens import OPERATOR
 from bot.operations import TOOLS
 from bot.orchestrator.say.audience import Audience
+from bot.record.clients import Ending, Grant
 from bot.record.payload import Received
+from bot.record.plain import to_plain
 from bot.record.policy import Agent
 from bot.state.feature_tables import claims
 from bot.vocabulary import DAY, Permission, Relation, Visibility
@@ -47,6 +54,7 @@ from tests.replica.virtual import Course
 
 PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"
 ROUNDS = 3
+EVE = Grant("eve", agent=True)
 DRAWN = [name for name in TOOLS if name not in ("link", "status")]
 ASKED = (*DRAWN, *(name for name in DRAWN if "session" not in name))
 ACTING = {tool for tool in TOOLS.values() if tool.effect is not Effect.READS} - {LINK}
@@ -137,12 +145,15 @@ class World:
             self.heard.append(harness.said(PLAN)[-1])
             for tool in dice.sample(ASKED, len(ASKED)):
                 self.ask(self.request(tool))
+            self.as_runner()
             self.link_and_read(CHORE, (ECO, OTHER, "DevTools#162")[nth])
             harness.wait(end - harness.now)
         for one in harness.payloads()[logged:]:
             match one:
                 case Received(WorkCalled(item, _, by) as call) if by.agent == "eve":
                     self.check_allowed(harness.written(item), call)
+                case Received(StartCalled(item) as starting):
+                    self.check_allowed(harness.written(item), starting)
                 case Received(LinkCalled(item) as linking):
                     self.check_allowed(harness.written(item), linking)
                 case _:
@@ -182,6 +193,30 @@ class World:
             self.ask(Link(item, Relation.DEPENDS_ON, self.case.hidden))
         for item in (*items, PLAN, self.case.hidden):
             self.ask(Status(item))
+
+    def as_runner(self) -> None:
+        """It starts an attempt, and asks about it and about what is hidden."""
+        plan = self.dice.choice((None, None, PLAN, self.case.hidden))
+        asked = runs.Next("eve", "laptop", plan=plan, limits=runs.Limits(open_pull_requests=3))
+        self.operate(PREVIEW, asked)
+        if job := getattr(self.operate(NEXT, asked), "job", None):
+            self.operate(BEAT, runs.Beat("eve", job.token, 1))
+            self.operate(END, runs.End("eve", job.token, Ending.CRASHED, 1))
+        self.operate(SET, runs.Set("insider", runs.Limits(daily_attempts=9)))
+        self.operate(LIST, runs.List((self.case.hidden, f"Crypt#{self.hidden.number}", CHORE)))
+
+    def operate(self, operation: Operation[Any, Any], asked: Arguments, grant: Grant = EVE) -> Any:
+        end, answer = self.harness.now + 7_000, None
+        try:
+            answer = self.harness.run(self.harness.request(grant, asked, operation))
+        except UserMistake as mistake:
+            self.heard.append(ASIDE.sub("", str(mistake)))
+        else:
+            self.heard.append(ASIDE.sub("", json.dumps(to_plain(answer))))
+            if str(self.hidden.repo) in self.heard[-1]:
+                raise Broken(f"{asked} names what is hidden: {answer}")
+        self.harness.wait(end - self.harness.now)
+        return answer
 
     def in_hiding(self) -> None:
         dice, item, repo = self.secret, self.case.hidden, self.hidden.repo
@@ -264,6 +299,84 @@ class World:
     def check_allowed(self, item: str, what: object) -> None:
         if place(item).repo.name not in self.case.works:
             raise Broken(f"it acted on {item}: {what}")
+
+
+class WorldOfOneIssue(World):
+    """The agent may see everything, but has the token that a runner got for a public issue."""
+
+    def __init__(self, seed: int, side: int) -> None:
+        super().__init__(seed * len(CASES), side)
+        self.dice, self.item = (
+            Random(seed),
+            self.harness.open("anna", "WAZAA", "Own", f"Part of {PLAN}"),
+        )
+        self.harness.settle()
+        self.harness.run(self.harness.request(OPERATOR, runs.Enroll("coder")))
+        self.harness.says("anna", CHORE, "/ecos stop")
+        self.harness.says("anna", self.item, f"Depends on {self.case.hidden}\n\n/ecos waive")
+
+    def play(self, hidden_acts: int) -> list[str]:
+        harness, asked = self.harness, runs.Next("coder", "laptop", plan=PLAN, lasting=86_400)
+        job = harness.run(harness.request(OPERATOR, asked)).job
+        assert (job.item, job.depends_on) == (f"gerivdb/{self.item}", ())
+        grant = Grant("coder", agent=True, instance="laptop-1", only=harness.id(self.item))
+        self.sessions, logged = [PLAN], len(harness.payloads())
+        for _ in range(ROUNDS):
+            end = harness.now + 10 * MINUTE
+            for _ in range(hidden_acts):
+                with suppress(Refusal, UserMistake):
+                    self.in_hiding()
+            harness.wait(end - harness.now)
+            own = (
+                *(tools.Context(item) for item in (self.item, PLAN, self.case.hidden)),
+                tools.Block(self.item, self.case.hidden),
+                *(tools.Discovered("A find", repository=name) for name in ("Vault", "Crypt")),
+            )
+            for request in (*own, *map(self.request, ASKED)):
+                if (
+                    not isinstance(request, tools.Ask | tools.Block)
+                    or request in own
+                    or request.item != self.item
+                ):
+                    self.operate(operation_of(request), request, grant)
+        for payload in harness.payloads()[logged:]:
+            match payload:
+                case Received(WorkCalled(item, _, by) as call) if (
+                    by.agent == "coder" and item != grant.only
+                ):
+                    raise Broken(f"it acted on another issue: {call}")
+                case _:
+                    pass
+        return self.heard
+
+
+def compare_runs(seed: int) -> None:
+    if (busy := WorldOfOneIssue(seed, 0).play(4)) != (other := WorldOfOneIssue(seed, 1).play(0)):
+        raise Broken(next(f"{a}\n{b}" for a, b in zip(busy, other, strict=True) if a != b))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(8))
+def test_the_token_of_one_issue_shows_only_what_its_readers_may_see(seed: int) -> None:
+    compare_runs(seed)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    "bug",
+    [
+        [(access, "may_know", lambda *_: True)],
+        [(Caller, "may_work_on", lambda _, item: item), (claim_tools, "token_of", lambda *_: None)],
+    ],
+    ids=["it sees what its agent sees", "it acts where its agent may"],
+)
+def test_a_token_that_allows_more_is_found(bug: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    for patch in bug:
+        monkeypatch.setattr(*patch)
+
+    with pytest.raises(Broken):  # noqa: PT012 any of the seeds may find it
+        for seed in SEEDS:
+            compare_runs(seed)
 
 
 def compare(seed: int, harness: type[AgentHarness] = AgentHarness) -> None:

@@ -17,6 +17,8 @@ from bot.api import caller, passage
 from bot.api.arguments import Arguments
 from bot.errors import UserMistake
 from bot.features.approvals import facts as approval_facts
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import PREVIEW
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools import context
 from bot.features.sessions.tools import view
@@ -28,6 +30,7 @@ from bot.state.fold import facts
 from bot.text.hidden import QUOTE_MARK
 from bot.vocabulary import CommentId, Permission
 from tests.conftest import LONG
+from tests.features.claims.harness import grant_of
 from tests.features.claims.test_agent_rules import LABEL, STRICT, harness_with, rest
 from tests.replica.harness import place
 
@@ -231,6 +234,10 @@ class World:
         rest(self.harness)
         for asked in (tools.Context(item, untrusted=True), tools.Ready(limit=100)):
             self.ask(asked)
+        starts = runs.Next("ada", "laptop", limits=runs.Limits(slots=runs.MOST_SLOTS))
+        for job in self.harness.run(self.harness.request(grant_of("ada"), starts, PREVIEW)).jobs:
+            if {word[0] for word in WORD.finditer(job.title)} - self.approved:
+                raise Broken(f"a runner would start on words that nobody approved: {job}")
 
     def request(self, tool: str, item: str) -> Arguments:
         """By the names of its fields, so that a new tool is called too."""

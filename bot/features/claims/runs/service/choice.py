@@ -28,7 +28,7 @@ ADVICE = {
     "stopped": "stopped (`/ecos release` ends that)",
     "elsewhere": "with a pull request in another repository",
     "running": "still running",
-    Obstacle.BACKOFF: "in a repository where this machine just failed (`ecos run resume` tries now)",
+    Obstacle.BACKOFF: "in a repository where this machine just failed (`ecos run resume PROFILE` tries now)",
     Obstacle.SLOTS_PER_REPOSITORY: "at the limit slots_per_repository",
     Obstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
 }
@@ -130,12 +130,14 @@ def _explained(obstacle: Obstacle, budget: Budget) -> str:
     if pause and pause.until:
         return f"{name} has used up its quota, and is paused until {timestamp(pause.until)}."
     if pause and pause.cause is Ending.SIGN_IN:
-        return f"{name} is not signed in. Sign in, then run `ecos run resume`."
+        return f"{name} is not signed in. Sign in, then run `ecos run resume {name}`."
     if pause and budget.account.pause != pause:
         return f"{name} has the capacity 0 in the roster: see `ecos team`."
     if pause:
-        return f"{name} is paused. `ecos run resume` ends the pause."
+        return f"{name} is paused. `ecos run resume {name}` ends the pause."
     if obstacle is Obstacle.BACKOFF:
-        return f"The program of {name} did not start. Install it, then run `ecos run resume`."
+        return (
+            f"The program of {name} did not start. Install it, then run `ecos run resume {name}`."
+        )
     reserved = ", with what running attempts may still use" if budget.account.running else ""
     return f"{name} is at its limit {obstacle.value} for today (UTC){reserved}. `ecos run set` changes it."

@@ -1,0 +1,70 @@
+"""Runs with polling, and in a group whose leader changes."""
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.features.claims.runs import arguments as runs
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import Limits, Polling
+from tests.features.claims.group import GroupHarness
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
+from tests.replica.harness import seeded_store
+from tests.replica.virtual import Course
+
+pytestmark = pytest.mark.long
+
+
+class Polled(RunHarness):
+    def settle(self) -> None:
+        self.wait(3 * MINUTE)
+
+
+class Group(RunHarness, GroupHarness):
+    pass
+
+
+@pytest.mark.parametrize("token", ["ghp_anna", None], ids=["token", "App"])
+def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(
+    token: str | None,
+) -> None:
+    store = seeded_store()
+    tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
+    store = replace(store, user_tokens=store.user_tokens.update(tokens))
+    harness = Polled(3, course=Course(limits=Limits(polling=Polling()), token=token), store=store)
+    jobs = [harness.job(slot, lasting=3_600) for slot in (1, 2, 3)]
+    for nth, job in enumerate(jobs):
+        harness.deliver(job, NUMBER + nth)
+    assert harness.next().job is None
+    harness.act(acts.Review("tom", WAZAA, NUMBER + 1, "No", verdict="changes_requested"))
+    harness.does(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+
+    turns = [harness.job(slot) for slot in (1, 2)]
+
+    assert {(job.pull_request, job.needs_repair) for job in turns} == {
+        (NUMBER + 1, ("changes-requested",)),
+        (NUMBER + 2, ("conflicts",)),
+    }
+    assert harness.warnings == []
+
+
+@pytest.mark.parametrize("delay", [0, 15, 130])
+def test_slots_at_several_members_pass_no_limit_when_the_leader_changes(delay: int) -> None:
+    group = Group(4)
+    group.limit(daily_attempts=3)
+    calls: list[Any] = [
+        group.begin_at(1 + slot % 2, "terminal", group.asking(slot)) for slot in (1, 2, 3, 4)
+    ]
+    group.wait(delay)
+    group.die()
+    group.settle()
+    for call in calls:
+        if not call.cancel():
+            call.exception()  # a runner calls again
+
+    results: list[runs.NextResult] = [group.next(slot) for slot in (1, 2, 3, 4)]
+
+    assert len({result.job.item for result in results if result.job}) == 3
+    assert group.listing().profiles[0].attempts == 3

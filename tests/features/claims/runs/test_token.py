@@ -1,0 +1,77 @@
+"""The token of one issue, over HTTP with a running bot."""
+
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+
+from bot.api.operation import Operation
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import END, ENROLL, NEXT
+from bot.messaging.tokens import OPERATOR
+from bot.operations import OPERATIONS
+from bot.record.clients import Ending
+from tests.cli.living import lived_in, sandbox, settled
+
+pytestmark = pytest.mark.anyio
+ALLOWED = {f"work.{name}" for name in ("context", "note", "ask", "block", "discovered", "claim")}
+
+
+def test_only_six_tools_take_it() -> None:
+    assert {name for name, operation in OPERATIONS.items() if operation.for_runs} == ALLOWED
+
+
+@pytest.mark.long
+async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> None:
+    async with (
+        sandbox(tmp_path) as life,
+        lived_in(life) as replica,
+        httpx.AsyncClient(base_url=replica.url, timeout=None, trust_env=False) as web,
+    ):
+
+        async def runner(operation: Operation[Any, Any], asked: object) -> Any:
+            return await replica.bot.operations.run(operation, OPERATOR, asked)
+
+        async def call(token: str, method: str, path: str = "/rpc", /, **params: Any) -> Any:
+            body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+            headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
+            return (await web.post(path, json=body, headers=headers)).json()
+
+        await settled(life, replica)
+        await runner(ENROLL, runs.Enroll("coder"))
+        asked = runs.Next("coder", "laptop", limits=runs.Limits(slots=2))
+        lost, job = [(await runner(NEXT, asked)).job for _ in range(2)]
+        other = (await runner(NEXT, runs.Next("coder", "desktop"))).job
+        token, item = job.issue_token, job.item
+
+        assert "wrong or revoked" in str(await call(lost.issue_token, "work.context", item=item))
+        assert (await call(f"{token}.desktop-1", "work.note", item=item, text="So far"))["result"][
+            "ok"
+        ]
+        read = await call(token, "tools/call", "/mcp", name="context", arguments={"item": item})
+        assert "So far" in str(read["result"])
+        kept = (await call(token, "work.claim", item=item, lasting="20d"))["result"]
+        seen, until = (datetime.fromisoformat(kept[key]) for key in ("last_seen", "until"))
+        assert (kept["instance"], (until - seen).total_seconds()) == ("laptop-1", asked.lasting)
+        for method, params in (
+            ("work.note", {"item": other.item, "text": "Mine", "token": other.token}),
+            ("work.claim", {"item": other.item, "token": other.token}),
+            ("work.done", {"item": item, "token": job.token}),
+            ("work.next", {}),
+            ("runs.set", {"profile": "coder", "paused": True}),
+            ("runs.end", {"profile": "coder", "token": job.token, "ending": "quota"}),
+        ):
+            assert "for one issue" in (await call(token, method, **params))["error"]["message"]
+        refused = await call(token, "tools/call", "/mcp", name="release", arguments={"item": item})
+        assert "for one issue" in str(refused)
+        events = await web.get("/events", headers={"authorization": f"Bearer {token}"})
+        assert events.status_code == 403
+
+        assert (await call(token, "work.ask", item=item, question="Which?"))["result"]["ok"]
+        assert "has ended" in str(await call(token, "work.context", item=item))
+        await runner(END, runs.End("coder", job.token, Ending.NO_CHANGE))
+        assert "wrong or revoked" in str(await call(token, "work.context", item=item))
+    files = (file for file in tmp_path.rglob("*") if file.is_file())
+    assert not any(token.encode() in file.read_bytes() for file in files)
