@@ -62,6 +62,10 @@ class McpEndpoint:
     def _server(self) -> McpServer:
         return McpServer(self.tools)
 
+    @cached_property
+    def _server_of_runs(self) -> McpServer:
+        return McpServer({name: tool for name, tool in self.tools.items() if tool.for_runs})
+
     async def _answer(self, request: Request, asked: McpRequest) -> Reply:
         """Raises Refused."""
         tool = self.tools.get(str(asked.params.get("name")))
@@ -69,9 +73,10 @@ class McpEndpoint:
             await self.tokens.group.try_catch_up()
         else:
             await catch_up(self.tokens.group, request, self.settings.deadline / 1000)
-        client = (self._grant(request), request.headers.get(SESSION))
+        grant = self._grant(request)
+        client = (grant, request.headers.get(SESSION))
         peer = Peer(partial(self._run, request), client, request.headers)
-        return await self._server.answer(asked, peer)
+        return await (self._server_of_runs if grant.only else self._server).answer(asked, peer)
 
     async def _check(self, request: Request) -> None:
         host, origin = request.headers.get("host", ""), request.headers.get("origin")

@@ -13,6 +13,8 @@ Name = Annotated[str, Meta(max_length=40)]
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
 Count = Annotated[int, Meta(ge=0, le=1_000_000)]
 Amount = Annotated[float, Meta(ge=0, le=1_000_000)]
+Positive = Annotated[float, Meta(ge=0.001, le=1_000_000)]
+"""With 0 for each issue, every ready issue would get a question."""
 Seconds = Annotated[float, Meta(ge=0, le=100_000_000)]
 LimitName = Literal[
     "slots",
@@ -31,9 +33,9 @@ class Limits(Struct, frozen=True, forbid_unknown_fields=True):
     """``attempts``, ``minutes`` and ``dollars`` are for each issue. ``None``: not set."""
 
     slots: Annotated[int, Meta(ge=0, le=MOST_SLOTS)] | None = None
-    attempts: Count | None = None
-    minutes: Amount | None = None
-    dollars: Amount | None = None
+    attempts: Annotated[int, Meta(ge=1, le=1_000_000)] | None = None
+    minutes: Positive | None = None
+    dollars: Positive | None = None
     daily_attempts: Count | None = None
     daily_minutes: Amount | None = None
     daily_dollars: Amount | None = None

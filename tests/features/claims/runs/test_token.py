@@ -19,6 +19,10 @@ pytestmark = pytest.mark.anyio
 ALLOWED = {f"work.{name}" for name in ("context", "note", "ask", "block", "discovered", "claim")}
 
 
+def stored(folder: Path) -> bytes:
+    return b"".join(file.read_bytes() for file in folder.rglob("*") if file.is_file())
+
+
 def test_only_six_tools_take_it() -> None:
     assert {name for name, operation in OPERATIONS.items() if operation.for_runs} == ALLOWED
 
@@ -65,7 +69,9 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
         ):
             assert "for one issue" in (await call(token, method, **params))["error"]["message"]
         refused = await call(token, "tools/call", "/mcp", name="release", arguments={"item": item})
-        assert "for one issue" in str(refused)
+        assert "there is no tool" in str(refused)
+        listed = (await call(token, "tools/list", "/mcp"))["result"]["tools"]
+        assert {f"work.{tool['name']}" for tool in listed} == ALLOWED
         events = await web.get("/events", headers={"authorization": f"Bearer {token}"})
         assert events.status_code == 403
 
@@ -73,5 +79,4 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
         assert "has ended" in str(await call(token, "work.context", item=item))
         await runner(END, runs.End("coder", job.token, Ending.NO_CHANGE))
         assert "wrong or revoked" in str(await call(token, "work.context", item=item))
-    files = (file for file in tmp_path.rglob("*") if file.is_file())
-    assert not any(token.encode() in file.read_bytes() for file in files)
+    assert token.encode() not in stored(tmp_path)
