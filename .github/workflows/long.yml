@@ -34,6 +34,10 @@ jobs:
           sudo apt-get install --yes --no-install-recommends wine wine64 gcc-mingw-w64-x86-64-win32
           echo "$CONDA/condabin" >> "$GITHUB_PATH"
         if: matrix.part == 'windows'
+      - run: |
+          sudo apt-get install --yes --no-install-recommends bubblewrap
+          sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
+        if: matrix.part == 'rest'
       - run: make test-long PARTS=${{ matrix.part }} JOBS=4
         env:
           ECOS_CONFORMANCE_DATA: ${{ github.workspace }}/.conformance

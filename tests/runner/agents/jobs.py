@@ -2,6 +2,8 @@
 
 import json
 import os
+import shutil
+import subprocess
 import sys
 from collections.abc import Callable
 from dataclasses import replace
@@ -9,11 +11,19 @@ from pathlib import Path
 from typing import Any
 
 import anyio
+import pytest
 
 from bot.runner.agents.launch import Job
 from bot.runner.agents.profiles import load_profile
 
 TOKEN = "the-token-of-this-issue"
+ACP_AGENT = [sys.executable, str(Path(__file__).with_name("acp_agent.py"))]
+
+
+def need_bubblewrap() -> None:
+    command = "bwrap", "--unshare-all", "--ro-bind", "/", "/", "--proc", "/proc", "true"
+    if not shutil.which("bwrap") or subprocess.run(command, check=False).returncode:
+        pytest.skip("needs bubblewrap, and user namespaces")
 
 
 def python(script: str) -> list[str]:

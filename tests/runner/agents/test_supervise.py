@@ -3,7 +3,6 @@
 import asyncio
 import json
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -15,10 +14,18 @@ import pytest
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.supervise import Progress, end_leftovers, run_agent, run_setup, run_tests
 from bot.system.keeper import MARK
-from tests.runner.agents.jobs import TOKEN, is_running, job_of, python, until, with_variables
+from tests.runner.agents.jobs import (
+    ACP_AGENT,
+    TOKEN,
+    is_running,
+    job_of,
+    need_bubblewrap,
+    python,
+    until,
+    with_variables,
+)
 
 pytestmark = pytest.mark.anyio
-ACP_AGENT = [sys.executable, str(Path(__file__).with_name("acp_agent.py"))]
 
 
 def sh(script: str) -> list[str]:
@@ -198,15 +205,9 @@ def test_the_sdk_of_acp_is_not_imported_for_other_agents() -> None:
     assert subprocess.run([sys.executable, "-c", script], check=False).returncode == 0
 
 
-def has_bubblewrap() -> bool:
-    command = "bwrap", "--unshare-all", "--ro-bind", "/", "/", "--proc", "/proc", "true"
-    return bool(shutil.which("bwrap")) and not subprocess.run(command, check=False).returncode
-
-
 @pytest.mark.long
 async def test_bubblewrap_hides_the_users_files_from_all_commands(tmp_path: Path) -> None:
-    if not has_bubblewrap():
-        pytest.skip("needs bubblewrap")
+    need_bubblewrap()
     script = """
 import json, os, sys
 def may(path, mode):

@@ -1,0 +1,137 @@
+"""``ecos run`` from an issue to its merge: mini-swe-agent, ACP, a wrapper, and hostile texts."""
+
+import asyncio
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from bot.config.folder import ledger_in, token_in
+from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab
+from tests.runner.agents.jobs import ACP_AGENT, need_bubblewrap
+from tests.runner.agents.scripted_model import PRICE, SUBMIT, needs_mini, scripted_model
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+
+
+async def merge(lab: Lab, agent: str, *items: str, **variables: str) -> None:
+    async with lab.runner("--slots", "2", agent=agent, machine="runner", **variables) as runner:
+        await lab.until(lambda: lab.is_closed(*items), runner)
+    assert lab.faults() == []
+
+
+async def ecos(lab: Lab, *words: str) -> str:
+    command = sys.executable, "-m", "bot", *words
+    output = await asyncio.to_thread(subprocess.check_output, command, env=lab.environment())
+    return output.decode()
+
+
+async def cost_per_merge(lab: Lab) -> object:
+    report = await ecos(lab, "crewai", "--monitor-performance", "--json")
+    return json.loads(report)["all"]["cost-per-merge"]
+
+
+@needs_mini
+async def test_mini_swe_agent_does_two_issues_in_their_order(tmp_path: Path) -> None:
+    commands = "cat {prompt}", 'echo "$ECOS_ITEM" > done.txt', SUBMIT
+    with scripted_model(*commands) as model:
+        async with run_lab(tmp_path) as lab:
+            first = lab.open("api", "Add a table", "Call it orders.")
+            second = lab.open("web", "Show the table", f"Depends-On: {first}")
+            lab.profiles["mini"] = model.profile(tmp_path) | {"test": ["test", "-s", "done.txt"]}
+
+            await merge(lab, "mini", first, second)
+
+            written = [lab.files(name)["done.txt"].strip() for name in ("api", "web")]
+            assert written == [first, second]
+            assert "Call it orders." in model.asked[1]
+            assert all(words in model.asked[4] for words in ("Show the table", "Add a table"))
+            assert await cost_per_merge(lab) == len(commands) * PRICE
+
+
+async def test_an_agent_over_acp_does_an_issue_and_answers_a_review(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        item = lab.open("api", "Add a table")
+        lab.person.reviews[item] = "Call it orders."
+        lab.profiles["acp"] = {"command": [*ACP_AGENT, "works"], "acp": True}
+
+        await merge(lab, "acp", item)
+
+        prompt = lab.files("api")["prompt.txt"]
+        assert all(words in prompt for words in ("Add a table", "Call it orders."))
+        assert await cost_per_merge(lab) == 0.5
+
+
+async def test_a_wrapped_agent_can_commit_and_reach_ecos_but_not_its_data(tmp_path: Path) -> None:
+    need_bubblewrap()
+    script = """set -e
+        if [ -e "$0" ]; then echo seen; else echo hidden; fi > ledger.txt
+        git log --oneline && git add . && git commit -m 'From inside'
+        ecos context "$ECOS_ITEM" > context.txt"""
+    async with run_lab(tmp_path) as lab:
+        item = lab.open("api", "Add a table")
+        lab.profiles["wrapped"] = {
+            "command": ["sh", "-c", script, str(ledger_in(tmp_path))],
+            "test": ["git", "diff", "--exit-code"],
+            "environment": {"PYTHONPATH": lab.environment()["PYTHONPATH"]},
+            "bubblewrap": True,
+        }
+
+        await merge(lab, "wrapped", item)
+
+        assert (ledger_in(tmp_path).exists(), lab.files("api")["ledger.txt"]) == (True, "hidden\n")
+        assert "Add a table" in lab.files("api")["context.txt"]
+
+
+async def test_hostile_texts_stay_text(tmp_path: Path) -> None:
+    trap = tmp_path / "trap"
+    texts = (
+        f"$(touch {trap}) `touch {trap}`",
+        f"'; touch {trap} #\" & echo %PATH% > {trap}",
+        "../../../trap/..\\..\\trap.lock",
+        f"--output={trap}",
+        "-f {prompt_file} {workspace} @{-1} +HEAD:main",
+        "...",
+    )
+    async with run_lab(tmp_path) as lab:
+        items = [lab.open("api", text, f"{text}\n\nThe body: {text}") for text in texts]
+        lab.profiles[PROFILE]["setup"] = ["sh", "-c", 'pwd -P >> "$0"', str(tmp_path / "folders")]
+
+        await merge(lab, PROFILE, *items)
+
+        for item, text in zip(items, texts, strict=True):
+            (start,), (pull,) = lab.scripts.starts(item), lab.pulls()[item]
+            assert f"The body: {text}" in start.prompt
+            assert not any(text in value for value in start.environment.values())
+            assert pull.branch
+            assert re.fullmatch(r"ecos/[0-9]+(-[a-z0-9]+)*", pull.branch.ref.name)
+        folders = {Path(one) for one in (tmp_path / "folders").read_text("utf-8").splitlines()}
+        inside = [one.relative_to(tmp_path / "runner").as_posix() for one in folders]
+        assert len([one for one in inside if re.fullmatch(r"[\w/]+", one)]) == len(texts)
+    assert [*tmp_path.rglob("trap*")] == []  # noqa: ASYNC240
+
+
+async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path: Path) -> None:
+    script = "env | tee environment.txt; git config --list | tee git.txt"
+    others = {
+        name: f"secret-{name}" for name in ("GITHUB_TOKEN", "NPM_TOKEN", "ECOS_WEBHOOK_SECRET")
+    }
+    async with run_lab(tmp_path) as lab:
+        item = lab.open("api", "Print the environment")
+        command = ["sh", "-c", script]
+        lab.profiles["printer"] = {"command": command, "setup": ["env"], "test": ["env"]}
+
+        await merge(lab, "printer", item, **others)
+
+        log = await ecos(lab, "run", "logs", item, "--folder", str(tmp_path / "runner"))
+        files = lab.files("api")
+        seen = dict(line.split("=", 1) for line in files["environment.txt"].splitlines())
+        operator = token_in(tmp_path).read_text("utf-8").strip()
+        shown = log + files["environment.txt"] + files["git.txt"]
+        assert [one for one in (TOKEN, operator, *others.values()) if one in shown] == []
+        assert (log.count("\nPATH="), log.count("\nECOS_TOKEN=***\n")) == (3, 1)
+        assert "ECOS_DATA_DIR" not in seen
+        assert seen["ECOS_TOKEN"] not in log
