@@ -15,7 +15,7 @@ from bot.features.claims.operations import CONTEXT
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BEAT, END
 from bot.features.claims.tools.arguments import Context
-from bot.record.clients import Ending
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
 from bot.runner.description import body_of, title_of
 from bot.runner.folder import Saved, Stage
@@ -117,7 +117,7 @@ class Attempt:
         name, token, pull = self._parts.profile.name, self.job.token, result.pull_request
         end = runs.End(name, token, result.ending, self.seconds, self.dollars, pull)
         answer = await self._parts.bot.insist(END, end)
-        detail = f"{result.detail}. {answer.message}" if answer.asked else result.detail
+        detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
         self._report(Event(event="ended", ending=result.ending, detail=detail))
 
     def _report(self, event: Event) -> None:
@@ -126,7 +126,10 @@ class Attempt:
 
     def _started(self) -> None:
         self._ran = True
-        self._report(Event(event="started"))
+        with suppress(
+            OSError
+        ):  # a closed output is no fault of the agent: the next report raises it
+            self._report(Event(event="started"))
 
     def _may_report_cost(self) -> bool:
         gave_back = self._stop.result().ending in (Ending.ASKED, Ending.BLOCKED)
@@ -178,23 +181,34 @@ class Attempt:
             while (lock := self._files.lock()) is None:  # noqa: ASYNC110 another process may hold it
                 await asyncio.sleep(0.05)
             with closing(lock):
-                result = await self._attempt()
-                self._remember(result)
+                result = await self._outcome()
+                with suppress(
+                    OSError
+                ):  # it must not hide a pull request, and the next stage reports it
+                    self._remember(result)
                 return result
+        except OSError as error:
+            return Result(_FAULTS[self._stage], str(error))
+
+    async def _outcome(self) -> Result:
+        try:
+            return await self._attempt()
         except launch.CannotStart as error:
             return Result(Ending.NO_PROGRAM, str(error))
         except ForeignCommits as error:
             return Result(Ending.FOREIGN_COMMITS, str(error))
         except NeedsPerson as error:
             return Result(Ending.WORKFLOW_FILES, str(error))
-        except (Outage, OSError) as error:
+        except Outage as error:
             return Result(_FAULTS[self._stage], str(error))
 
     def _remember(self, result: Result) -> None:
-        if result.ending in (Ending.SETUP_FAILED, Ending.SIGN_IN, Ending.QUOTA):
+        if result.ending in (NOT_STARTED | INTERRUPTIONS) - {Ending.PUSH_FAILED}:
             return
         failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
-        self._files.write(replace(self._files.read(), failure=failure, output=result.output))
+        saved = replace(self._files.read(), failure=failure, output=result.output)
+        unpushed = self.job.turn if result.ending is Ending.PUSH_FAILED else None
+        self._files.write(replace(saved, unpushed_turn=unpushed))
 
     async def _attempt(self) -> Result:
         saved, job = self._files.read(), self.job
@@ -209,9 +223,7 @@ class Attempt:
             conflicts = await workspace.prepare()
             if failure := await self._set_up(workspace):
                 return failure
-            unpushed = (
-                job.previous is Ending.PUSH_FAILED and saved.stage == "push" and saved.failure
-            )
+            unpushed = saved.unpushed_turn == job.turn
             if not conflicts and (unpushed or job.needs_repair == ("conflicts",)):
                 result = await self._judge(workspace, passed_before=True)
                 if result.ending is not Ending.TESTS_FAILED:
@@ -259,7 +271,8 @@ class Attempt:
         """``passed_before``: the agent has done its part, and it may be on GitHub already."""
         self._begin("push" if passed_before else "judge", "testing")
         changes = await workspace.collect()
-        if not changes.files or (self.job.turn and not (changes.edited or passed_before)):
+        reviewed = self.job.turn or self.job.previous in (Ending.PULL_REQUEST, Ending.NO_CHANGE)
+        if not changes.files or (reviewed and not (changes.edited or passed_before)):
             await self._check_claim()  # it may have asked a question
             return Result(Ending.NO_CHANGE, "nothing was changed")
         if changes.conflicts:

@@ -31,7 +31,8 @@ _LOG = re.compile(r"(.+)\+(.+)\+([0-9]+)\.log")
 class Saved:
     """The newest attempt on an issue. ``token``: its claim's. ``stage``: what it began last.
 
-    ``failure`` and ``output`` are for the next prompt.
+    ``failure`` and ``output`` are for the next prompt. ``unpushed_turn``: the turn whose work passed, but whose push
+    failed; it needs no agent again.
     """
 
     token: int = 0
@@ -40,6 +41,7 @@ class Saved:
     dollars: float | None = 0
     failure: str = ""
     output: str = ""
+    unpushed_turn: int | None = None
 
 
 class IssueFiles:

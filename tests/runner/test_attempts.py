@@ -2,8 +2,9 @@
 
 import asyncio
 import json
+import re
 import sys
-from asyncio.subprocess import PIPE, STDOUT
+from asyncio.subprocess import DEVNULL, PIPE, STDOUT
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from bot.lab.runs.lab import PROFILE, TOKEN, USER, Lab, Runner, run_lab
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
+from tests.cli.conftest import unstyled
 
 pytestmark = pytest.mark.long
 
@@ -187,3 +189,73 @@ async def test_a_workflow_file_waits_for_a_person(lab: Lab) -> None:
 
     assert "changes .github/workflows/ci.yml. Review it" in said
     assert (lab.pulls(), len(lab.scripts.starts(item))) == ({}, 1)
+
+
+@in_lab
+async def test_a_rejected_push_keeps_the_work_and_needs_no_second_agent(lab: Lab) -> None:
+    item = lab.open("api", "Add a table")
+    hook = lab.git.git.path(lab.issue(item).at.repo) / "hooks/pre-receive"
+    hook.parent.mkdir(exist_ok=True)
+    hook.write_bytes(b"#!/bin/sh\necho not today\nexit 1\n")
+    hook.chmod(0o700)
+
+    code, said = await start(lab, "--once")
+    assert (code, lab.pulls()) == (1, {})
+    assert "not today" in said
+    assert "The work is kept in" in said
+
+    hook.unlink()
+    await ecos(lab, "resume", PROFILE)
+    code, said = await start(lab, "--once")
+    assert (code, len(lab.scripts.starts(item))) == (0, 1)
+    assert "opened shop/api#2" in said
+
+
+@in_lab
+async def test_work_that_a_person_rejected_is_not_proposed_again(lab: Lab) -> None:
+    item, lab.person.merges = lab.open("api", "Add a table"), False
+    lab.scripts.set(item, Step(), Step(write={}))
+
+    async with lab.runner() as runner:
+        await lab.until(lambda: endings(runner, item), runner)
+        await lab.stage.rest()
+        asked = len(lab.comments(item)) + 1
+        lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 2))
+        await lab.until(lambda: len(lab.comments(item)) >= asked, runner)
+        lab.comment(item, "Use another way.")
+        await lab.until(lambda: endings(runner, item)[2:], runner)
+
+    assert endings(runner, item)[:3] == ["pull-request", "no-change", "no-change"]
+
+
+@in_lab
+async def test_an_attempt_outlasts_a_restart_of_the_bot(lab: Lab) -> None:
+    item = lab.open("api", "Add a table")
+    lab.scripts.set(item, Step(seconds=3))
+
+    async with lab.runner() as runner:
+        await lab.until(lambda: lab.scripts.starts(item), runner)
+        lab.stage.bot.kill()
+        await lab.until(lambda: lab.is_closed(item), runner)
+
+    assert len(lab.scripts.starts(item)) == 1
+
+
+@in_lab
+async def test_a_terminal_gets_the_table_of_slots(lab: Lab) -> None:
+    lab.scripts.set(lab.open("api", "[red]Table"), Step(seconds=2))
+    await start(lab, "--dry-run")
+    code = "import pty, sys; pty.spawn(sys.argv[1:])"
+    where = ("--profiles", str(lab.folder / "profiles.yml"), "--folder", str(lab.folder / "runner"))
+
+    process = await asyncio.create_subprocess_exec(
+        *(sys.executable, "-c", code, sys.executable, "-m", "bot", "run", *where),
+        *("--agent", PROFILE, "--once", "--slots", "2"),
+        env=lab.environment() | {"TERM": "xterm", "COLUMNS": "120"},
+        stdin=DEVNULL,
+        stdout=PIPE,
+    )
+    shown = unstyled((await process.communicate())[0].decode())
+
+    assert re.search(r"api#1 +1 +working +0:\d\d +Working", shown)
+    assert "opened shop/api#2" in shown

@@ -59,6 +59,12 @@ class Options:
     child: bool
 
 
+class Plan(click.Argument):
+    def get_usage_pieces(self, ctx: click.Context) -> list[str]:
+        """None, or click would put it before each subcommand."""
+        return []
+
+
 class RunGroup(click.Group):
     """The first word is a subcommand if it names one, and else the plan."""
 
@@ -74,13 +80,14 @@ class RunGroup(click.Group):
     cls=RunGroup,
     commands=SUBCOMMANDS,
     invoke_without_command=True,
-    subcommand_metavar="| COMMAND",
+    subcommand_metavar="[PLAN | COMMAND]",
 )
-@click.argument("plan", required=False)
+@click.argument("plan", cls=Plan, required=False)
 @click.option("--agent", metavar="PROFILE", help="The profile of the agent to start.")
 @click.option(
     "--slots",
     type=click.IntRange(1, runs.MOST_SLOTS),
+    metavar="N",
     help="Agents at a time: 1, or the profile's.",
 )
 @click.option(

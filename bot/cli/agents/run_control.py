@@ -97,7 +97,7 @@ def _profile(row: runs.ProfileRow) -> Iterator[str]:
 
 
 def _run(row: runs.RunRow) -> tuple[str, ...]:
-    waits = f"needs a person: {row.needs}" if row.needs else str(row.ending or "")
+    waits = f"needs a person: {row.needs}" if row.needs else f"last attempt: {row.ending}"
     return (
         *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
         f"${row.dollars:.2f}" if row.dollars else "",
@@ -114,8 +114,8 @@ def _change(environment: Mapping[str, str], **change: Any) -> None:
 
 def _limit_option(name: str) -> click.Option:
     amount = name.endswith(("minutes", "dollars"))
-    most = runs.MOST_SLOTS if name == "slots" else 1_000_000
-    kind = click.FloatRange(0, most) if amount else click.IntRange(0, most)
+    most = runs.MOST_SLOTS if name == "slots" else None
+    kind = click.FloatRange(0) if amount else click.IntRange(0, most)
     return click.Option([f"--{name.replace('_', '-')}"], type=kind, metavar="N", help=_LIMITS[name])
 
 

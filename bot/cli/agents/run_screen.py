@@ -46,7 +46,7 @@ def _line(event: Event) -> str:
         "started": "the agent started",
         "ended": detail,
     }[event.event]
-    see = renamed(f": see `ecos run logs '{event.item}'`") if event.ending in _SEE_LOG else ""
+    see = renamed(f" (`ecos run logs '{event.item}'`)") if event.ending in _SEE_LOG else ""
     return f"{at}  {event.item}  {words}{see}"
 
 
