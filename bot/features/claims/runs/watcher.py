@@ -1,12 +1,15 @@
 """Ends and charges the attempts whose runner is gone."""
 
 from bot.features.claims.expiry import GRACE, PAUSE
+from bot.features.claims.runs.branches import branch_in, is_runners, shown
 from bot.features.claims.runs.facts import EndCalled
 from bot.features.claims.runs.rules import claim_of, time_until_lost
+from bot.frozen import replace
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.clients import Ending
 from bot.record.payload import Received
 from bot.state.feature_tables.attempts import ACCOUNTS, Booking
+from bot.state.feature_tables.claims import deciding_pull
 from bot.state.model import State
 from bot.vocabulary import Instant
 
@@ -32,9 +35,19 @@ class RunWatcher(FeatureWorker):
             for at, profile, booking in deadlines:
                 if at <= looked:
                     cause = f"attempt:{booking.token}@{context.state.applied}"
-                    await context.propose(Received(vanished(profile, booking, looked)), cause)
+                    await context.propose(Received(await self._ending(profile, booking)), cause)
             await changed.wait(min((at for at, *_ in deadlines), default=None))
             await context.scheduler.sleep_until(Instant(looked + PAUSE))
+
+    async def _ending(self, profile: str, booking: Booking) -> EndCalled:
+        """The runner may have opened its pull request just before it was killed. That one still gets its repairs."""
+        context, item = self._context, booking.item
+        call, pull = vanished(profile, booking, context.now), deciding_pull(item, context.state)
+        if booking.turn or pull is None or pull.id.repo != item.repo:
+            return call
+        branch = branch_in(await shown(context.send, pull.id, context.state), pull.id)
+        own = is_runners(branch or "", item)
+        return replace(call, ending=Ending.PULL_REQUEST, pull=pull.id) if own else call
 
     def _deadlines(self) -> list[tuple[Instant, str, Booking]]:
         context, state = self._context, self._context.state

@@ -241,6 +241,10 @@ def test_the_attempt_of_a_runner_that_is_gone_is_ended_and_charged(meanwhile: st
     (profile,) = harness.listing().profiles
     assert (profile.running, profile.attempts, profile.seconds, profile.dollars) == (0, 1, 70, 2)
     assert harness.beat(job).stop is Ending.STOPPED
+    if meanwhile == "opened":
+        harness.limit(dollars=5)
+        harness.says("tom", harness.issue, "/ecos repair")
+        assert harness.job().needs_repair == ("repair-requested",)
 
 
 @long

@@ -11,10 +11,11 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs import rules
+from bot.features.claims.runs.branches import is_runners
 from bot.features.claims.runs.facts import BeatCalled, EndCalled, LimitsCalled
 from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service import listing
-from bot.features.claims.runs.service.pulls import branch_of, is_runners
+from bot.features.claims.runs.service.pulls import branch_of
 from bot.features.claims.runs.service.starting import Starter, question_for
 from bot.features.claims.runs.service.units import cost_of, left, settings_of
 from bot.features.claims.tools.backlog import Backlog

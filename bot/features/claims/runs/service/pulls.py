@@ -1,19 +1,18 @@
 """What only GitHub knows of the pull requests of runs: their branches, and whether they have conflicts."""
 
 import asyncio
-import re
 from contextlib import suppress
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import Outage
 from bot.features.claims.repairs.facts import ConflictSeen
-from bot.github.feedback import FeedbackReader, MergeablePull
+from bot.features.claims.runs.branches import branch_in, shown
 from bot.record.fact import ItemObserved
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.repairs import REPAIRS, causes, issue_of
-from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState, RepoId
+from bot.vocabulary import Duration, Instant, IssueId, ItemState, RepoId
 
 FIRST_LOOK, LAST_LOOK = Duration(2_000), Duration(600_000)
 """The wait before GitHub is asked again. It doubles while GitHub has no answer yet, and is the longest once it has."""
@@ -21,23 +20,12 @@ AWAITED_LOOKS = 4
 """For so many looks, ``--once`` waits for the answer."""
 
 
-async def shown(caller: Caller, pull: IssueId) -> MergeablePull | None:
-    home = caller.state.repositories.get(pull.repo)
-    if home is None or home.installation is None:
-        return None
-    ref = IssueRef(home.snapshot.name, pull.number)
-    return await FeedbackReader(caller.access.github.send, home.installation, ref, {}).pull()
-
-
 async def branch_of(caller: Caller, pull: IssueId) -> str:
-    """Empty for a fork. Raises Outage."""
-    if (found := await shown(caller, pull)) is None or found.head is None:
+    """Raises Outage."""
+    branch = branch_in(await shown(caller.access.github.send, pull, caller.state), pull)
+    if branch is None:
         raise Outage(f"GitHub does not show {caller.name(pull)} at present")
-    return found.head.ref if found.head.repo and found.head.repo.id == pull.repo else ""
-
-
-def is_runners(branch: str, item: IssueId) -> bool:
-    return re.fullmatch(rf"ecos/{item.number}(-.*)?", branch) is not None
+    return branch
 
 
 class Conflicts:
@@ -82,7 +70,7 @@ class Conflicts:
         await asyncio.gather(*due)
 
     async def _ask(self, caller: Caller, pull: IssueId, version: object) -> None:
-        found = await shown(caller, pull)
+        found = await shown(caller.access.github.send, pull, caller.state)
         if found is None or found.mergeable is None or found.head is None:
             return
         with suppress(Outage):  # it is asked again

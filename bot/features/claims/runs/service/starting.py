@@ -12,10 +12,11 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.rules import forbidden
 from bot.features.claims.runs import arguments as types
+from bot.features.claims.runs.branches import is_runners
 from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
 from bot.features.claims.runs.rules import claim_of, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice, is_vouched
-from bot.features.claims.runs.service.pulls import Conflicts, branch_of, is_runners
+from bot.features.claims.runs.service.pulls import Conflicts, branch_of
 from bot.features.claims.runs.service.units import left
 from bot.features.claims.runs.texts import question
 from bot.features.claims.runs.watcher import vanished
