@@ -69,6 +69,10 @@ class Progress:
 
 
 async def run_agent(job: Job, prompt: str, progress: Progress) -> Ending:
+    """No money is spent on work that this machine could not test."""
+    for command in job.profile.test_for(job.repository):
+        with suppress(NotInWorkspace):  # the agent may write it
+            job.resolved(job.wrapped(command))
     await end_leftovers(job)
     with suppress(PermissionError):  # a container wrote there as root
         remove_tree(job.files)

@@ -126,6 +126,14 @@ async def test_a_program_that_cannot_run_is_a_fault_of_the_machine(tmp_path: Pat
         await run_agent(job_of(tmp_path, command=["{profiles}/agent"]), "", progress)
 
 
+async def test_no_agent_starts_without_the_program_that_tests(tmp_path: Path) -> None:
+    job = job_of(tmp_path, command=["touch", "ran"], test=[["./later.sh"], ["no-such-tester"]])
+
+    with pytest.raises(CannotStart, match="needs the program no-such-tester"):
+        await run_agent(job, "", Progress())
+    assert not (job.workspace / "ran").exists()
+
+
 async def test_commands_run_in_order_until_one_fails(tmp_path: Path) -> None:
     steps = [
         ["touch", "first"],
@@ -199,6 +207,7 @@ async def test_a_turn_over_acp(tmp_path: Path, how: str, kind: str) -> None:
         assert ("\nI write a file.\n" in ending.output, progress.dollars) == (True, 0.25)
 
 
+@pytest.mark.long
 def test_the_sdk_of_acp_is_not_imported_for_other_agents() -> None:
     script = "import sys, bot.runner.agents.supervise; sys.exit('acp' in sys.modules)"
 
