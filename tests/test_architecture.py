@@ -74,6 +74,7 @@ BREACHES = {
         "shells",
     ),
     "the auditor asks the state": Breach("bot/lab/audit/auditor.py", "import bot.state", "auditor"),
+    "the runner reads the state": Breach("bot/runner/peek.py", "import bot.state", "runner"),
     "the auditor asks by a detour": Breach(
         "bot/lab/audit/auditor.py", "import bot.cli.detour", "auditor", also="bot/cli/detour.py"
     ),
@@ -90,6 +91,7 @@ BREACHES = {
 BODY_OF_THE_SECOND = {
     "a clock through another package": "import asyncio",
     "a cycle": "import bot.text.ring",
+    "the runner reads the state": Breach("bot/runner/peek.py", "import bot.state", "runner"),
     "the auditor asks by a detour": "import bot.orchestrator",
 }
 

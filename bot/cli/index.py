@@ -88,6 +88,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry(
             "run", "Start coding agents on ready work", "api#12 --agent claude --slots 3", "agents"
         ),
+        Entry("stop", "Stop the agent that works on an issue", "web#7", COMMENT),
         Entry("mcp", "Offer the tools of agents over MCP", "", "agents"),
         Entry("team", "Set skills and capacity", "list", "agents"),
         Entry("crewai", "Form a team, assign work, or measure it", "--assign-tasks", "agents"),

@@ -44,6 +44,9 @@ def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
     words = shlex.split(entry.typed)[1:]
     context = click.Context(terminal.ecos)
     while isinstance(context.command, click.Group) and words:
+        if context.command.invoke_without_command and words[0] not in context.command.commands:
+            context.command.make_context(entry.name, words)
+            return
         name, command, words = context.command.resolve_command(context, words)
         assert command is not None
         context = click.Context(command, context, name)
