@@ -7,8 +7,8 @@ from bot.lab.audit.evidence import Evidence, Findings
 from bot.lab.audit.journal_file import Comment, marker
 from bot.lab.audit.logbook import LoggedAction, Place, Receipt
 
-_ROLL_UP = "links"
-"""The roll-up's name in the log."""
+_KEPT = {"links": "roll-up", "run": "run's comment"}
+"""The comments that ecos keeps up to date, by their names in the log."""
 _MIRRORED = {"sub-issue": "part-of", "blocked-by": "depends-on"}
 
 
@@ -61,7 +61,7 @@ def _done(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Fi
             target = (deed.place, deed.comment)
             if evidence.stands(deed) and not evidence.journal.reactions[target, reaction]:
                 findings.missing(f"{_name(deed, evidence)} has a receipt and does not show")
-        case "refresh", what if what == _ROLL_UP:
+        case "refresh", what if what in _KEPT:
             _wrote(deed, receipt, evidence, findings)
         case "close", _ if not receipt.already and deed.place not in evidence.journal.closed:
             findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
@@ -95,7 +95,7 @@ def _replied(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings:
 
 
 def _wrote(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
-    """Check that the text in a roll-up's receipt was in that comment at some time."""
+    """Check that the text in a kept comment's receipt was in that comment at some time."""
     if receipt.comment is None:
         return
     comment = evidence.journal.comments.get(receipt.comment)
@@ -104,23 +104,23 @@ def _wrote(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: F
 
 
 def _comments(evidence: Evidence, findings: Findings) -> None:
-    """Check that every comment of the App belongs to an action, and that each roll-up shows once, up to date."""
-    book, kept = evidence.book, defaultdict[Place, list[Comment]](list)
-    wanted = {deed.place for deed in book.deeds.values() if deed.what == _ROLL_UP}
+    """Check that every comment of the App belongs to an action, and that each kept one shows once, up to date."""
+    book, kept = evidence.book, defaultdict[tuple[Place, str], list[Comment]](list)
+    wanted = {(deed.place, f"{deed.what} v1") for deed in book.deeds.values() if deed.what in _KEPT}
     for comment in evidence.journal.comments.values():
         kind, name = marker(comment.texts[0])
-        if kind == "links v1" and comment.place in wanted:
-            kept[comment.place] += [] if comment.gone else [comment]
+        if (comment.place, kind) in wanted:
+            kept[comment.place, kind.removesuffix(" v1")] += [] if comment.gone else [comment]
         elif kind != "reply" or name not in book.deeds:
             findings.too_many(1, f"comment {comment.id} of the App belongs to no action")
-    for place, shown in kept.items():
+    for (place, what), shown in kept.items():
         where = evidence.spell(place)
-        findings.too_many(len(shown) - 1, f"the roll-up of {where} shows {len(shown)} times")
-        last = _last_text(place, evidence)
+        findings.too_many(len(shown) - 1, f"the {_KEPT[what]} of {where} shows {len(shown)} times")
+        last = _last_text(place, what, evidence)
         if place in evidence.moves or place in evidence.journal.removed:
             continue
         if [digest(one.texts[-1]) for one in shown[:1]] != ([] if last is None else [last]):
-            findings.wrong(f"the roll-up that {where} shows is not that of the last receipt")
+            findings.wrong(f"the {_KEPT[what]} that {where} shows is not that of the last receipt")
 
 
 def _pins(evidence: Evidence, findings: Findings) -> None:
@@ -131,13 +131,13 @@ def _pins(evidence: Evidence, findings: Findings) -> None:
             findings.too_many(1, f"nobody decided to pin comment {number}")
 
 
-def _last_text(place: Place, evidence: Evidence) -> str | None:
-    """The digest of the roll-up at ``place``, from its last receipt."""
+def _last_text(place: Place, what: str, evidence: Evidence) -> str | None:
+    """The digest of the kept comment at ``place``, from its last receipt."""
     book = evidence.book
     texts = [
         receipt.text
         for name, receipt in book.receipts.items()
-        if (deed := book.deeds.get(name)) and (deed.place, deed.what) == (place, _ROLL_UP)
+        if (deed := book.deeds.get(name)) and (deed.place, deed.what) == (place, what)
     ]
     return texts[-1] if texts else None
 
@@ -199,5 +199,5 @@ def _relations(evidence: Evidence, findings: Findings) -> None:
 
 
 def _name(deed: LoggedAction, evidence: Evidence) -> str:
-    what = f"{deed.kind} {'roll-up' if deed.what == _ROLL_UP else deed.what}".strip()
+    what = f"{deed.kind} {_KEPT.get(deed.what, deed.what)}".strip()
     return f"action {deed.id} ({what} on {evidence.spell(deed.place)})"

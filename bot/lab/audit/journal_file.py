@@ -19,7 +19,7 @@ Target = tuple[Place, int | None]
 Native = tuple[str, Place, Place]
 _RELATIONS = {"sub-issue": "sub-issue", "blocker": "blocked-by"}
 _ESCAPE = re.compile(r"\\([!-/:-@\[-`{-~])")
-_MARKER = re.compile(r"<!-- ecos:(reply|links v1) ([0-9a-f]+) -->")
+_MARKER = re.compile(r"<!-- ecos:(reply|links v1|run v1) ([0-9a-f]+) -->")
 _SEAL = re.compile(r"\n\n(?:<sub>[^\n]*</sub> )?<!-- ecos:by [0-9a-f ]+ -->$")
 """What ecos adds to a text that it posts with a user's token."""
 
@@ -35,7 +35,7 @@ class Comment:
 
 
 def marker(text: str) -> tuple[str, str]:
-    """("reply", action) or ("links v1", digest), from the last marker; two empty strings without one."""
+    """("reply", action), or a kept comment and its digest, from the last marker; two empty strings without one."""
     found = _MARKER.findall(text)
     return found[-1] if found else ("", "")
 
@@ -210,8 +210,9 @@ class Journal:
 
 
 def is_ours(line: Json, bot: str) -> bool:
-    """Whether ecos made the change of this line."""
-    return bool(line["type"] == "request" and line["effect"]["by"] == bot)
+    """Whether the bot made the change of this line. Only a runner opens pull requests, perhaps with the same token."""
+    by_request = line["type"] == "request" and not line["path"].endswith("/pulls")
+    return bool(by_request and line["effect"]["by"] == bot)
 
 
 def read_journal(path: Path, bot: str) -> Journal:
