@@ -30,6 +30,7 @@ from benchmarks import (
     performance,
     reading,
     reply,
+    run,
     scan,
     sessions,
     teams,
@@ -57,8 +58,10 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "dashboard": dashboard.run,
     "performance": performance.run,
     "scan": scan.run,
+    "run": run.run,
 }
 SIZES = {
+    "run": replace(FULL, repetitions=1),
     "scan": replace(FULL, repetitions=3),
     "dashboard": replace(FULL, repetitions=1, items=100_000, seconds=25),
     "performance": replace(FULL, repetitions=1),
@@ -79,8 +82,10 @@ def main() -> int:
     if said.folder:
         size = replace(size, folder=said.folder)
     load, started = os.getloadavg()[0], time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-    run = partial(against.run, said.name, said.against) if said.against else BENCHMARKS[said.name]
-    report = run(size)
+    measure = (
+        partial(against.run, said.name, said.against) if said.against else BENCHMARKS[said.name]
+    )
+    report = measure(size)
     report |= {
         "repetitions": size.repetitions,
         "started": started,

@@ -29,6 +29,8 @@ class Size:
     scanned: int = 1_350
     """Items in each of the two repositories of ``scan``."""
     repositories: tuple[int, ...] = (50, 100, 200)
+    planned: int = 200
+    """Issues in the plan of ``run``."""
     folder: Path | None = None
 
 
@@ -52,4 +54,5 @@ TINY = Size(
     notes=2,
     scanned=20,
     repositories=(2, 4),
+    planned=6,
 )

@@ -7,8 +7,8 @@ import asyncio
 import logging
 import time
 from collections.abc import Callable, Coroutine, Iterator
-from contextlib import AbstractContextManager, contextmanager
-from dataclasses import dataclass
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, TypeVar
@@ -18,7 +18,7 @@ import click
 import structlog
 
 from bot.cli.client.running_demo import Demo, announced
-from bot.cli.lab.stories import AUDITED, SHOWCASE, TEAM, read_story, story_path, wrong_story
+from bot.cli.lab.stories import AUDITED, RUN, SHOWCASE, TEAM, read_story, story_path, wrong_story
 from bot.cli.output.formatting import wants_json
 from bot.cli.terminal import json_option
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
@@ -28,11 +28,14 @@ from bot.lab.demo.cast import Cast
 from bot.lab.demo.chaos import Chaos
 from bot.lab.demo.dashboard import dashboard_line
 from bot.lab.demo.demo_report import projection_of, reckon
+from bot.lab.demo.invitation import page_of
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
+from bot.lab.runs.lab import run_lab
+from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
 from bot.system.signals import stop_event
@@ -68,11 +71,17 @@ class DemoOptions:
     def has_team(self) -> bool:
         return self.story.resolve() == story_path(TEAM).resolve()
 
+    @property
+    def has_runner(self) -> bool:
+        return self.story.resolve() == story_path(RUN).resolve()
+
 
 @click.command("demo")
 @click.option("--once", is_flag=True, help="Play, check the result, and end.")
 @json_option("Print the audit as one JSON object.")
-@click.option("--story", metavar="FILE", help="Play `ecosystem`, `agents`, `first` or a file.")
+@click.option(
+    "--story", metavar="FILE", help="Play `ecosystem`, `agents`, `run`, `first` or a file."
+)
 @click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
 @click.option(
@@ -106,6 +115,10 @@ def demo_command(**chosen: Any) -> int:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
         )
+    if programme.has_runner and (programme.sabotage or not calm):
+        raise click.UsageError(
+            f"`{RUN}` plays in real time on one replica: leave out --chaos, --sabotage, --replicas and --pbft."
+        )
     if WINDOWS and (programme.pbft or programme.replicas > 1):
         raise Misconfigured("--replicas and --pbft need Linux or macOS: leave them out, or use WSL")
     if programme.pbft and programme.replicas > 1:
@@ -121,7 +134,8 @@ def demo_command(**chosen: Any) -> int:
     try:
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
             shows = plain and story.resolve() == story_path(SHOWCASE).resolve()
-            return runner.run(_show(programme) if shows else _give(programme))
+            play = _show if shows else _run_agents if programme.has_runner else _give
+            return runner.run(play(programme))
     except UserMistake as mistake:
         raise wrong_story(programme.story, mistake) from mistake
 
@@ -179,6 +193,33 @@ async def _give(programme: DemoOptions) -> int:
                     _tell(dashboard_line(audience.run.dashboard, audience.world.store))
                     _tell(team.invitation() if team and team.tokens else audience.open())
                     await _unless(stop, audience.bot.broken())
+    return 0 if report.holds else 1
+
+
+async def _run_agents(programme: DemoOptions) -> int:
+    """Play and audit the story of ``ecos run``, and return the exit code."""
+    stop, story, began = stop_event(), read_story(programme.story), time.monotonic()
+    variant = Variant(dashboard=not programme.once, poll=programme.poll)
+    with _folder(programme.keep) as folder, ExitStack() as stack:
+        async with run_lab(folder, story, variant, programme.port) as lab:
+            audience, plan = lab.stage, Plan(lab, _tell, not programme.once)
+            _tell(SCRIPTED)
+            if not programme.once:
+                stack.enter_context(_announced(programme, folder, audience))()
+                _tell(
+                    f"Look at  {page_of(audience.world.store, lab.issue(PLAN), audience.box.url)}"
+                )
+                _tell(dashboard_line(audience.run.dashboard, audience.world.store))
+            failures = await _unless(stop, plan.play())
+            if failures is None:
+                return INTERRUPTED if programme.once else 0
+            report = reckon(audience, story, folder, failures)
+            report = replace(report, group=report.group | plan.figures())
+            show = report.as_json if wants_json() else report.as_table
+            click.echo(show(time.monotonic() - began))
+            if not programme.once:
+                _tell("The pages stay open. Ctrl-C ends it.")
+                await _unless(stop, audience.bot.broken())
     return 0 if report.holds else 1
 
 

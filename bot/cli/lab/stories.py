@@ -13,6 +13,8 @@ AUDITED = "ecosystem"
 """What is played to check ecos, and what ``ecos sandbox`` has."""
 TEAM = "agents"
 """After the acts of this story, a team works through its plan."""
+RUN = "run"
+"""After the acts of this story, ``ecos run`` works through its plan."""
 _OURS = Path(__file__).parents[2] / "lab" / "sandbox" / "stories"
 
 

@@ -182,7 +182,10 @@ class DemoRun:
 
 @dataclass(frozen=True, slots=True)
 class Variant:
-    """``sabotage``, ``chaos`` and ``poll`` work with one replica only. ``timeouts``: instead of the demo's own."""
+    """``sabotage``, ``chaos`` and ``poll`` work with one replica only.
+
+    ``timeouts`` and ``allowance`` replace the demo's own for the bot, and the sandbox's rate limits.
+    """
 
     sabotage: Sabotage | None = None
     chaos: Chaos | None = None
@@ -191,6 +194,7 @@ class Variant:
     pbft: bool = False
     poll: PollAs | None = None
     timeouts: app.Timeouts | None = None
+    allowance: Limits | None = None
 
 
 @asynccontextmanager
@@ -201,7 +205,7 @@ async def demo_run(
     key, sabotage, chaos = new_key(), variant.sabotage, variant.chaos
     clock = Clock(story.starts)
     faults = chaos.faults if chaos else NO_FAULTS
-    allowance = Limits().faster(FASTER)
+    allowance = variant.allowance or Limits().faster(FASTER)
     world = World(seed(story, Identity(APP_ID, public_half(key), SECRET)), faults, allowance)
     if chaos:
         world.list_deliveries_late(LATE_LISTING)

@@ -1,4 +1,6 @@
-"""Starts the sandbox with real git, the bot and the scripted person, and runners as processes. Time is real.
+"""Starts the sandbox with real git, the bot and the scripted person, and runners as processes.
+
+The bot and the sandbox follow real time, though their clock may be ahead.
 
 async with run_lab(folder) as lab:
     first = lab.open("api", "Add a table")
@@ -39,7 +41,7 @@ from bot.lab.sandbox.stories.story import Story
 from bot.system.child_process import ChildProcess
 from bot.system.clock import wall_clock
 from bot.system.tasks import cancel
-from bot.vocabulary import HOUR, Duration, Instant, Permission, RepoName, Visibility
+from bot.vocabulary import Duration, Instant, Permission, RepoName, Visibility
 
 OWNER, USER, REVIEWER = "shop", "marie", "paul"
 """Runners have the token of the user. The scripted person is the reviewer."""
@@ -209,7 +211,7 @@ async def run_lab(
     """The acts of ``story`` are played first; it needs the accounts of :func:`shop`. Raises Misconfigured."""
     check_git()
     folder = folder.absolute()  # noqa: ASYNC240
-    story = replace(story or shop("api", "web"), starts=Instant(wall_clock() - HOUR))
+    story = replace(story or shop("api", "web"), starts=wall_clock())
     variant = replace(variant, timeouts=variant.timeouts or replace(TIMEOUTS, polling=_POLLING))
     async with demo_run(story, folder, port, variant) as stage:
         git, store = serve_git(stage.box, folder / "github"), stage.world.store
@@ -223,6 +225,7 @@ async def run_lab(
         stage.clock.run()
         stage.run.bot.shell.roused()
         scripts = Scripts(folder / "scripts")
-        yield Lab(
-            folder, stage, git, Person(stage.box, REVIEWER), scripts, {PROFILE: scripts.profile()}
-        )
+        person, profiles = Person(stage.box, REVIEWER), {PROFILE: scripts.profile()}
+        yield Lab(folder, stage, git, person, scripts, profiles)
+        for repo in stage.world.store.repositories:
+            git.write_branches(repo)
