@@ -17,11 +17,16 @@ if sys.platform == "win32":
     from bot.system.windows import JOB_FLAGS
     from bot.system.windows import Job as _Group
 
-    _OWN_GROUP: dict[str, Any] = {"creationflags": JOB_FLAGS}
+    def _own_group() -> dict[str, Any]:
+        return {"creationflags": JOB_FLAGS}
 
 else:
-    # uvloop lacks process_group; a new session would get its own share of the cores.
-    _OWN_GROUP: dict[str, Any] = {"preexec_fn": os.setpgrp}
+
+    def _own_group() -> dict[str, Any]:
+        """Uvloop lacks ``process_group``, which saves a fork. A new session would get its own share of the cores."""
+        if isinstance(asyncio.get_running_loop(), asyncio.BaseEventLoop):
+            return {"process_group": 0}
+        return {"preexec_fn": os.setpgrp}
 
     @dataclass(frozen=True)
     class _Group:
@@ -67,7 +72,7 @@ class ChildProcess(asyncio.SubprocessProtocol):
             env=self.environment,
             cwd=self.folder,
             pass_fds=self.descriptors,
-            **_OWN_GROUP,
+            **_own_group(),
         )
         starting = asyncio.ensure_future(spawn)
         try:
