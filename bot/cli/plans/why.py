@@ -1,7 +1,7 @@
 """``ecos why``: explains the history of one cause, or an item's links and causes, from the log. It only reads."""
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import click
@@ -11,6 +11,7 @@ from bot.cli.output.formatting import bare, show, show_result, wants_json
 from bot.cli.output.markdown import show_markdown
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
+from bot.features.claims.runs.facts import BeatCalled
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import TRACES, when
 from bot.orchestrator.why.cause_history import Event, find_cause, life_of, names, touching
@@ -20,6 +21,7 @@ from bot.record.action import Refresh
 from bot.record.message import StatusShown, WhyShown
 from bot.record.payload import (
     Decided,
+    Received,
 )
 from bot.state.views import ref_of
 from bot.vocabulary import IssueId
@@ -74,8 +76,10 @@ def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
         if lines := list(trace.at(item, found.history, say)):
             show("\n".join(lines))
     show("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
-    looked = 0
+    looked, repeated = 0, _earlier_beats((cause, received) for cause, received, _ in causes)
     for cause, received, decided in causes:
+        if cause in repeated:
+            continue
         lines = _touches(item, decided, say)
         looked += not lines
         if lines:
@@ -86,6 +90,16 @@ def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
             f"\nAnd {looked} more that only led to a check of what ecos keeps here: "
             f"`ecos why {subject} --json` lists them too."
         )
+
+
+def _earlier_beats(causes: Iterable[tuple[str, Received | None]]) -> set[str]:
+    """A runner reports each minute, with totals. So only the last report of each attempt is shown."""
+    beats = [
+        (received.inbound.token, cause)
+        for cause, received in causes
+        if received and isinstance(received.inbound, BeatCalled)
+    ]
+    return {cause for _, cause in beats} - {*dict(beats).values()}
 
 
 def _touches(item: IssueId, decided: Decided, say: Sentences) -> list[str]:

@@ -1,5 +1,6 @@
 """What people see of runs: the comment on the issue, the brief, and the figures. Time is virtual."""
 
+import re
 from dataclasses import replace
 from typing import Any
 
@@ -7,6 +8,8 @@ import pytest
 
 from bot.cli.admin.footprint import Footprint
 from bot.cli.agents.performance import _lines
+from bot.cli.client.ledger import Opened
+from bot.cli.plans.why import _explain_item
 from bot.features.claims.performance.report import RUNNER, Values, report
 from bot.features.claims.performance.samples import Samples
 from bot.features.claims.runs import arguments as runs
@@ -157,6 +160,17 @@ def test_the_brief_has_a_fault_until_work_goes_on(ending: Ending, said: str) -> 
     harness.ask(runs.Set(PROFILE, paused=False))
     harness.job()
     assert not any("runner" in line for line in brief(harness))
+
+
+@long
+def test_why_shows_the_last_report_of_each_attempt(capsys: pytest.CaptureFixture[str]) -> None:
+    harness = RunHarness()
+    for minutes in (5, 3):
+        work(harness, minutes, job := harness.job())
+        harness.end(job, Ending.CRASHED)
+    _explain_item(harness.id(harness.issue), harness.issue, Opened(harness.history, harness.state))
+
+    assert re.findall(r"ran for (\d+) s", capsys.readouterr().out) == ["300", "180"]
 
 
 @long
