@@ -15,7 +15,7 @@ from bot.features.claims.operations import CONTEXT
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BEAT, END
 from bot.features.claims.tools.arguments import Context
-from bot.record.clients import INTERRUPTIONS, NOT_STARTED, Ending
+from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
 from bot.runner.description import body_of, title_of
 from bot.runner.folder import Saved, Stage
@@ -203,12 +203,12 @@ class Attempt:
             return Result(_FAULTS[self._stage], str(error))
 
     def _remember(self, result: Result) -> None:
-        if result.ending in (NOT_STARTED | INTERRUPTIONS) - {Ending.PUSH_FAILED}:
+        held_up = result.ending in MACHINE_FAULTS and self._stage in ("judge", "push")
+        if result.ending in NOT_STARTED | INTERRUPTIONS and not held_up:
             return
         failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
         saved = replace(self._files.read(), failure=failure, output=result.output)
-        unpushed = self.job.turn if result.ending is Ending.PUSH_FAILED else None
-        self._files.write(replace(saved, unpushed_turn=unpushed))
+        self._files.write(replace(saved, unpushed_turn=self.job.turn if held_up else None))
 
     async def _attempt(self) -> Result:
         saved, job = self._files.read(), self.job

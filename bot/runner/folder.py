@@ -31,8 +31,8 @@ _LOG = re.compile(r"(.+)\+(.+)\+([0-9]+)\.log")
 class Saved:
     """The newest attempt on an issue. ``token``: its claim's. ``stage``: what it began last.
 
-    ``failure`` and ``output`` are for the next prompt. ``unpushed_turn``: the turn whose work passed, but whose push
-    failed; it needs no agent again.
+    ``failure`` and ``output`` are for the next prompt. ``unpushed_turn``: the turn whose agent was done when
+    this machine failed to test or push; it needs no agent again.
     """
 
     token: int = 0

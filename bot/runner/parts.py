@@ -51,8 +51,11 @@ class Parts:
         if find_program("git") is None:
             raise Misconfigured("`ecos run` needs git, which is not on the PATH: install it")
         root = self.folder.root
-        with suppress(launch.NotInWorkspace):
-            launch.Job(self.profile, "", root, root, root, root, self.environment).check()
+        job = launch.Job(self.profile, "", root, root, root, root, self.environment)
+        first = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
+        for command in (job.command(), *map(job.wrapped, first)):
+            with suppress(launch.NotInWorkspace):
+                job.resolved(command)
 
     async def workspace(self, job: Job) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)

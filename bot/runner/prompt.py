@@ -4,6 +4,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from bot.system.terminal import renamed
+
 Entry = Mapping[str, Any]
 
 _TASK = """\
@@ -53,7 +55,7 @@ class Situation:
 
 def prompt_for(now: Situation, context: Entry) -> str:
     tests = f"Your work counts only if `{now.tests}` passes."
-    task = _TASK.format(
+    task = renamed(_TASK).format(
         item=now.item,
         repository=now.item.partition("#")[0],
         goal=_TURN if now.turn else _NEW,

@@ -259,3 +259,18 @@ async def test_a_terminal_gets_the_table_of_slots(lab: Lab) -> None:
 
     assert re.search(r"api#1 +1 +working +0:\d\d +Working", shown)
     assert "opened shop/api#2" in shown
+
+
+@in_lab
+async def test_a_missing_test_program_costs_no_second_agent(lab: Lab) -> None:
+    item = lab.open("api", "Add a table")
+    lab.profiles[PROFILE]["repositories"] = {"shop/api": {"test": ["no-such-tests"]}}
+
+    code, said = await start(lab, "--once")
+    assert (code, lab.pulls()) == (1, {})
+    assert "needs the program no-such-tests" in said
+
+    del lab.profiles[PROFILE]["repositories"]
+    await ecos(lab, "resume", PROFILE)
+    await start(lab, "--once")
+    assert ([*lab.pulls()], len(lab.scripts.starts(item))) == ([item], 1)

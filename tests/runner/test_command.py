@@ -20,6 +20,7 @@ ELSEWHERE = {"ECOS_URL": "http://127.0.0.1:1", "ECOS_TOKEN": "ecos_00"}
 def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> Run:
     monkeypatch.chdir(tmp_path)
     profiles = {"mine": {"command": [sys.executable]}, "lost": {"command": ["no-such-agent"]}}
+    profiles["untested"] = {"command": [sys.executable], "test": ["no-such-tests"]}
     (tmp_path / "ecos").mkdir()
     (tmp_path / "ecos/profiles.yml").write_text(json.dumps(profiles), "utf-8")
     places = dict.fromkeys(("ECOS_DATA_DIR", "XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path))
@@ -40,6 +41,7 @@ def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.M
         ("status", {}, 1, "start it with `ecos serve`"),
         ("set mine", {}, 2, "Name what to change"),
         ("--agent lost", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "needs the program no-such-agent"),
+        ("--agent untested", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "the program no-such-tests"),
         ("logs api#1", {}, 1, "No agent has run for api#1"),
     ],
 )
