@@ -11,9 +11,10 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.comment import comment_of
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, LookDue, ReviewDismissed
-from bot.record.snapshots import Actor, Verdict
+from bot.record.snapshots import Actor, ItemSnapshot, Verdict
 from bot.state.feature_tables.agents import agent_of_bot, bot_works_in
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
 from bot.state.feature_tables.repairs import (
     REPAIRS,
@@ -36,17 +37,24 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
     state, facts = situation.known, list[RepairNoted]()
     for pull in _pulls(inbound, state):
         before = repair_of(pull, state)
-        if not is_own_branch(pull, state):
+        if not _may_be_own(state.items[pull], state):
             if pull in REPAIRS.of(state) and not state.items[pull].is_open_pull:
                 facts.append(RepairNoted(pull, None))
             continue
-        after = before if before.maker else replace(before, maker=maker_of(pull, state))
+        unnamed = not before.maker and is_own_branch(pull, state)
+        after = replace(before, maker=maker_of(pull, state)) if unnamed else before
         after = _reviewed(after, inbound, situation)
         if after != before:
             facts.append(RepairNoted(pull, after))
     if isinstance(inbound, ConflictSeen):
         return Decision((*facts, OperatorAnswered(())))
     return Decision(tuple(facts)) if facts else NOTHING
+
+
+def _may_be_own(pull: ItemSnapshot, state: State) -> bool:
+    """A review may arrive before the webhook that names the branch."""
+    branches = BRANCHES.of(state).get(pull.id)
+    return pull.is_open_pull and (branches is None or bool(branches.head))
 
 
 def _pulls(inbound: Inbound, state: State) -> list[IssueId]:
@@ -157,7 +165,9 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
 def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
     if isinstance(inbound, CommentWritten) and inbound.verdict:
         reviewer = inbound.comment.author
-        if reviewer.login and not reviewer.bot and is_own_branch(inbound.item.id, state):
+        pull = state.items.get(inbound.item.id)
+        own = _may_be_own(inbound.item, state) or (pull and _may_be_own(pull, state))
+        if reviewer.login and not reviewer.bot and own:
             yield reviewer
 
 

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.claims.tools.arguments import Done
+from bot.features.claims.tools.arguments import Claim, Done
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.state.feature_tables.branches import BRANCHES
-from bot.vocabulary import Instant
+from bot.vocabulary import Instant, Permission
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
 from tests.features.claims.repairs.test_polled import PolledShift
@@ -105,3 +105,14 @@ def test_a_repair_that_begins_before_the_reviewed_commit_is_known_stands() -> No
         shift.receive(webhook)
     shift.wait(2 * 60 * MINUTE)
     assert shift.repairs("bob") == CHANGES
+
+
+@pytest.mark.long
+def test_a_review_counts_though_it_arrives_before_the_opening() -> None:
+    shift = Shift()
+    shift.do(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
+    token = shift.call("ada", Claim(ISSUE))["token"]
+    backwards(shift, OPENING, REVIEW)
+    assert shift.call("ada", Done(ISSUE, token, pull_request=PULL))["ok"]
+    shift.settle()
+    assert shift.repairs() == CHANGES
