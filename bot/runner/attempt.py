@@ -58,8 +58,9 @@ def _used(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
     """Seconds and dollars, before this runner took the attempt. The bot does not store each beat."""
     if saved.token != job.token:
         return job.seconds, job.dollars
-    dollars = None if saved.dollars is None else max(job.dollars, saved.dollars)
-    return max(job.seconds, saved.seconds), dollars
+    dollars = None if saved.dollars is None else max(job.dollars or 0, saved.dollars)
+    unsaved = BEAT_SECONDS if saved.stage == "agent" else 0  # so even the shortest run is charged
+    return max(job.seconds, saved.seconds + unsaved), dollars
 
 
 class Attempt:

@@ -68,7 +68,8 @@ class Job(Struct, frozen=True, kw_only=True):
     """An attempt. ``item``: ``owner/name#12``. ``turn``: above 0 if it repairs ``pull_request`` for ``needs_repair``.
 
     ``token``: the claim's. ``issue_token``: the agent's ``ECOS_TOKEN``. ``resumed``: the slot had it already, and used
-    ``seconds`` and ``dollars``; go on counting from these. ``previous``: how the attempt before it ended.
+    ``seconds`` and ``dollars``; go on counting from these. ``dollars`` is ``None`` if an agent ran and no cost was
+    stored. ``previous``: how the attempt before it ended.
     """
 
     item: str
@@ -83,7 +84,7 @@ class Job(Struct, frozen=True, kw_only=True):
     issue_token: str = ""
     resumed: bool = False
     seconds: float = 0
-    dollars: float = 0
+    dollars: float | None = 0
     seconds_left: float | None = None
     dollars_left: float | None = None
     previous: Ending | None = None

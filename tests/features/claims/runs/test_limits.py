@@ -86,7 +86,9 @@ def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance
     harness.beat(again := harness.job(), 1)  # the first answer was lost, so nothing ran
     assert again.dollars_left == 3
 
-    assert harness.next().job is None
+    resumed = harness.job()
+    assert resumed.dollars is None
+    harness.end(resumed, Ending.CRASHED)
     assert (harness.listing().runs[0].dollars, harness.listing().runs[0].needs) == (3, "dollars")
 
 

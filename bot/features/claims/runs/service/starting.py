@@ -108,14 +108,12 @@ class Starter:
         )
 
     async def _resumed(self, caller: Caller) -> types.Job | None:
-        """The slot's attempt with a new token. One that ran at an unknown cost has used its allowance, and ends."""
+        """The slot's attempt with a new token. Its runner may know more than the log: the work may be finished."""
         if (booking := self._booking(caller)) is None:
             return None
         item, profile, now = booking.item, caller.holder.agent, caller.ports.now()
         pull = deciding_pull(item, caller.state)
-        spent = booking.time and booking.cost is None and booking.most_cost is not None
-        usable = not spent or (pull and not booking.turn)
-        if claim_of(booking, caller.state) and item.repo in caller.works and usable:
+        if claim_of(booking, caller.state) and item.repo in caller.works:
             job = await self._described(caller, item, pull.id if pull else None)
             if booking.turn or pull is None or is_runners(job.branch or "", item):
                 secret, time = new_token(), time_until_lost(booking, now)
@@ -239,7 +237,7 @@ def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | No
         turn=run.total.turns + 1 if booking.turn else 0,
         token=booking.token,
         seconds=booking.time / 1000,
-        dollars=(booking.cost or 0) / DOLLAR,
+        dollars=None if booking.time and booking.cost is None else (booking.cost or 0) / DOLLAR,
         seconds_left=left(booking.most_time, booking.time, 1000),
         dollars_left=left(booking.most_cost, booking.cost, DOLLAR),
         previous=earlier[-1].ending if earlier else None,
