@@ -55,7 +55,16 @@ def test_a_command_says_so_each_time_and_help_does_not(
 
 
 @pytest.mark.parametrize(
-    "words", ["serve", "mcp", "erase WAZAA#29 --yes", "backup copy", "log backup copy", "leave"]
+    "words",
+    [
+        "serve",
+        "mcp",
+        "run --agent none",
+        "erase WAZAA#29 --yes",
+        "backup copy",
+        "log backup copy",
+        "leave",
+    ],
 )
 def test_some_commands_never_use_it(user: User, demo: Demo, capfd: Capture, words: str) -> None:
     assert terminal.main(words.split(), user) != 0

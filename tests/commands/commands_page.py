@@ -44,7 +44,7 @@ and scripts should use [`--json`](scripts.md). For shell completion, add
 While `ecos demo` runs, commands use it and say so on standard error, unless `ECOS_DATA_DIR` or `ECOS_URL`
 is set, or `.ecos` is a server's folder. Of two demos they use the newer. After a scan that is newer
 still, `status`, `ready`, `brief`, `graph`, `plan`, `why` and `context` read the scan.
-These never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `erase`,
+These never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `run` without a subcommand, `erase`,
 `backup`, `rebuild`, `leave`, `setup`, `agent setup`, and `group init`, `add` and `remove`.
 """
 

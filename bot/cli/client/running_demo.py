@@ -23,12 +23,12 @@ from bot.system.private_files import is_own, make_private_folder, others_may_wri
 
 NEVER = frozenset(
     (
-        *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox"),
+        *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox", "run"),
         *("erase", "backup", "log backup", "rebuild", "leave"),
         *("setup", "agent setup", "group init", "group add", "group remove"),
     )
 )
-"""They run an ecos of their own, destroy or save data, or write files that outlast the demo."""
+"""They run an ecos of their own or real agents, destroy or save data, or write files that outlast the demo."""
 OF_A_SCAN = frozenset(("status", "ready", "brief", "graph", "plan", "why", "context"))
 """They stay with a scan that is newer than the demo: its user has just been told to run them."""
 _HERE = Path(DATA_DIR)

@@ -34,12 +34,12 @@ from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
-from bot.lab.runs.lab import run_lab
+from bot.lab.runs.lab import MACHINE, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
 from bot.system.signals import stop_event
-from bot.system.terminal import WINDOWS, command_line
+from bot.system.terminal import WINDOWS, command_line, quote
 
 Result = TypeVar("Result")
 
@@ -210,6 +210,8 @@ async def _run_agents(programme: DemoOptions) -> int:
                     f"Look at  {page_of(audience.world.store, lab.issue(PLAN), audience.box.url)}"
                 )
                 _tell(dashboard_line(audience.run.dashboard, audience.world.store))
+                logs = f"run logs {quote('shop/db#2')} --folder {quote(str(lab.folder / MACHINE))}"
+                _tell(f"Try      {command_line('run status')}\n         {command_line(logs)}")
             failures = await _unless(stop, plan.play())
             if failures is None:
                 return INTERRUPTED if programme.once else 0

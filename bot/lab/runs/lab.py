@@ -46,7 +46,7 @@ from bot.vocabulary import Duration, Instant, Permission, RepoName, Visibility
 OWNER, USER, REVIEWER = "shop", "marie", "paul"
 """Runners have the token of the user. The scripted person is the reviewer."""
 TOKEN = "ghp_" + "sandbox".ljust(36, "0")
-PROFILE = "scripted"
+PROFILE, MACHINE = "scripted", "runner"
 GLANCE_S = 0.02
 STILL_S = 120.0
 """Seconds without a change on GitHub or an event of a runner, after which a wait fails."""
@@ -163,7 +163,7 @@ class Lab:
 
     @asynccontextmanager
     async def runner(
-        self, *arguments: str, agent: str = PROFILE, machine: str = "runner", **variables: str
+        self, *arguments: str, agent: str = PROFILE, machine: str = MACHINE, **variables: str
     ) -> AsyncIterator[Runner]:
         """``ecos run`` until the block ends. Those of one ``machine`` share a folder."""
         self._runners += 1
