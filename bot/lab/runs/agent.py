@@ -6,7 +6,6 @@ It uses no model. It edits real files as its script in FOLDER says. To start fas
 import json
 import os
 import re
-import subprocess
 import sys
 import time
 from pathlib import Path
@@ -36,7 +35,8 @@ def work(scripts: Path, prompt: str) -> int:
         _say("Working")
         time.sleep(min(left, HEARTBEAT_S))
     if step.get("ask"):
-        _ecos("ask", item, step["ask"], "--token", os.environ["ECOS_CLAIM"])
+        claim = ("--token", os.environ["ECOS_CLAIM"])
+        _run(sys.executable, "-m", "bot", "ask", item, step["ask"], *claim)
     while step.get("hang"):
         time.sleep(HEARTBEAT_S)
     _say(json.dumps({"type": "result", "is_error": False} | step.get("result", {})))
@@ -67,12 +67,14 @@ def _edit(step: dict[str, Any], item: str) -> None:
         Path(name).write_bytes(text.encode())
     if step.get("commit"):
         for command in (["add", "--all"], ["commit", "--allow-empty", "-m", step["commit"]]):
-            subprocess.run(["git", *command], check=True)  # noqa: S603, S607
+            _run("git", *command)
 
 
-def _ecos(*arguments: str) -> None:
+def _run(*command: str) -> None:
+    import subprocess  # noqa: PLC0415 slow to import, and rarely needed
+
     environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parents[3])}
-    subprocess.run([sys.executable, "-m", "bot", *arguments], env=environment, check=True)  # noqa: S603
+    subprocess.run(command, env=environment, check=True)  # noqa: S603
 
 
 def test() -> int:
