@@ -17,6 +17,9 @@ KEPT_ATTEMPTS = 20
 ALL_PROFILES = IssueId(RepoId(0), 1)
 """In place of an item for :data:`ACCOUNTS`. Only decisions about runs read its key."""
 
+Settings = tuple[tuple[str, int], ...]
+"""Limits by name, sorted. Times are milliseconds."""
+
 
 @dataclass(frozen=True, slots=True)
 class Use:
@@ -92,7 +95,8 @@ class Run:
 class Booking:
     """A running attempt. ``time`` and ``cost``: as last reported, and ``most_time`` and ``most_cost`` its allowance.
 
-    ``digest``: the SHA-256 of its agent's token. ``seen``: its last beat in the log.
+    ``digest``: the SHA-256 of its agent's token. ``seen``: its last beat in the log. ``declared``: the limits of
+    the profile's file on its machine.
     """
 
     item: IssueId
@@ -107,6 +111,7 @@ class Booking:
     most_time: int | None = None
     most_cost: int | None = None
     turn: bool = False
+    declared: Settings = ()
 
     @property
     def use(self) -> Use:
@@ -130,10 +135,6 @@ class Backoff:
     cause: Ending
     faults: int
     until: Instant
-
-
-Settings = tuple[tuple[str, int], ...]
-"""Limits by name, sorted. Times are milliseconds."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
 from bot.frozen import replace
 from bot.record.kind import Fact
 from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.attempts import is_runners_claim
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder, Stage, marked
 from bot.state.feature_tables.repairs import (
     Request,
@@ -27,8 +27,8 @@ from bot.vocabulary import HOUR, Duration, Instant, IssueId
 
 def is_first(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool:
     """Whether the repair goes to ``holder`` before others. The slots of runners are interchangeable."""
-    claim, run = CLAIMS.of(state).get(item), AGENT_RUNS.of(state).get(item)
-    if claim and run and any(attempt.token == claim.token for attempt in run.attempts):
+    claim = CLAIMS.of(state).get(item)
+    if claim and is_runners_claim(item, state):
         return claim.holder.has_name_of(holder)
     return claim.holder.is_same(holder) if claim else repair_of(pull, state).maker == holder.agent
 

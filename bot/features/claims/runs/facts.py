@@ -102,7 +102,6 @@ class AttemptBegun(Fact):
     item: IssueId
     attempt: Attempt
     booking: Booking
-    declared: Settings
     plan: IssueId | None = None
     skills: tuple[str, ...] = ()
 
@@ -160,7 +159,7 @@ def _begin(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> Non
     AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
     account = account_of(attempt.profile, branch)
     running = (*account.running, replace(fact.booking, token=index))
-    account = replace(account, declared=fact.declared, running=running)
+    account = replace(account, declared=fact.booking.declared, running=running)
     ACCOUNTS.put(branch, attempt.profile, account, index)
 
 

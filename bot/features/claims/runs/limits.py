@@ -23,8 +23,8 @@ from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 
 DEFAULTS = {"slots": 1, "attempts": 3, "minutes": 120 * 60_000}
 MOST_TURNS = 2
-SMALLEST_PART = 4
-"""While others run, no attempt starts with less than a quarter of its allowance: they may leave more."""
+SMALLEST_PART, SMALLEST_PART_BESIDE_OTHERS = 20, 4
+"""No attempt starts with less than this part of a full allowance, since it would fail. Others may leave more."""
 
 
 class Obstacle(StrEnum):
@@ -64,10 +64,11 @@ class Budget:
         attempts = used_today(self.account, self.now).attempts + len(self.account.running)
         if self._reached("daily_attempts", attempts):
             return Obstacle.DAILY_ATTEMPTS
+        part = SMALLEST_PART_BESIDE_OTHERS if self.account.running else SMALLEST_PART
         for name in ("minutes", "dollars"):
             if (left := self._left_today(name, None)) is not None:
-                least = (self._share(name) or 0) // SMALLEST_PART if self.account.running else 0
-                if left <= 0 or left < least:
+                full = min(self._share(name) or 0, self.limits[f"daily_{name}"])
+                if left < max(1, full // part):
                     return Obstacle(f"daily_{name}")
         return None
 
@@ -94,9 +95,9 @@ class Budget:
             return Need.TURNS
         if not turn and self._reached("attempts", run.used.attempts):
             return Need.ATTEMPTS
-        if self._reached("minutes", run.used.time):
+        if self._is_spent("minutes", run.used.time):
             return Need.MINUTES
-        return Need.DOLLARS if self._reached("dollars", run.used.cost) else None
+        return Need.DOLLARS if self._is_spent("dollars", run.used.cost) else None
 
     def allowance(self, run: Run, own: Booking | None = None) -> tuple[int | None, int | None]:
         """The most time and cost of a new attempt of ``run``, or of the running one ``own``."""
@@ -104,7 +105,11 @@ class Budget:
         return time, self._most("dollars", run.used.cost, own)
 
     def _most(self, name: str, used: int, own: Booking | None) -> int | None:
-        of_issue = self.limits[name] - used if name in self.limits else self._share(name)
+        """A running attempt keeps its share of the day when the slots change: its agent was told that much."""
+        given = own and (own.most_time if name == "minutes" else own.most_cost)
+        share = self._share(name)
+        share = share and max(share, given or 0)
+        of_issue = self.limits[name] - used if name in self.limits else share
         known = [left for left in (of_issue, self._left_today(name, own)) if left is not None]
         return max(0, min(known)) if known else None
 
@@ -126,6 +131,9 @@ class Budget:
     def _reached(self, name: str, used: int) -> bool:
         return name in self.limits and used >= self.limits[name]
 
+    def _is_spent(self, name: str, used: int) -> bool:
+        return self._reached(name, used + self.limits.get(name, 0) // SMALLEST_PART)
+
     def _backs_off(self, runner: str, repo: RepoId | None) -> bool:
         return any(
             (backoff.runner, backoff.repo) == (runner, repo) and self.now < backoff.until
@@ -134,7 +142,7 @@ class Budget:
 
 
 def budget_of(profile: str, state: State, now: Instant, declared: Settings | None = None) -> Budget:
-    """``declared``: what the profile's file says now."""
+    """``declared``: what the profile's file says on one machine. The default is that of the last start."""
     account = account_of(profile, state)
     declared = account.declared if declared is None else declared
     return Budget(profile, account, DEFAULTS | dict(declared) | dict(account.chosen), state, now)

@@ -102,8 +102,8 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     attempt = Attempt(number, profile, slot, budget.limits["slots"], Index(0), now, why)
     booking = Booking(item, Index(0), call.runner, slot, call.digest, call.lasting, now, turn=turn)
     most_time, most_cost = budget.allowance(run)
-    booking = replace(booking, most_time=most_time, most_cost=most_cost)
-    begun = AttemptBegun(item, attempt, booking, call.declared, call.plan, call.skills)
+    booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
+    begun = AttemptBegun(item, attempt, booking, call.plan, call.skills)
     return Decision((*(_as_turn(fact, run) for fact in claimed), begun))
 
 
@@ -125,7 +125,8 @@ def _asked(call: StartCalled | EndCalled, need: Need, by: Holder, item: IssueId)
 def reported(call: BeatCalled, booking: Booking, state: State, now: Instant) -> Booking:
     """``booking`` with the call's totals, which never shrink, and with what the limits allow now."""
     run = AGENT_RUNS.of(state).get(booking.item, Run(now))
-    most_time, most_cost = budget_of(call.profile, state, now).allowance(run, booking)
+    budget = budget_of(call.profile, state, now, booking.declared)
+    most_time, most_cost = budget.allowance(run, booking)
     return replace(
         booking,
         digest=call.digest or booking.digest,
@@ -182,7 +183,8 @@ def need_after(ended: AttemptEnded, booking: Booking, state: State, now: Instant
         return None
     if ended.ending in (Ending.PULL_REQUEST, *NOT_STARTED, *INTERRUPTIONS):
         return None
-    budget, run = budget_of(ended.profile, state, now), after(run, ended, booking.turn, now)
+    budget = budget_of(ended.profile, state, now, booking.declared)
+    run = after(run, ended, booking.turn, now)
     return _FOR_PEOPLE.get(ended.ending) or budget.need(run, turn=booking.turn)
 
 

@@ -157,7 +157,8 @@ async def context(
     sessions: SessionsNear, caller: Caller, asked: tools.Context
 ) -> tools.ContextReport:
     item, state = caller.item(asked.item), caller.state
-    collect = _Collector(caller, asked.untrusted)
+    untrusted = asked.untrusted and caller.grant.only is None  # no person watches a runner's agent
+    collect = _Collector(caller, untrusted)
     ends = (
         (link, other_end(link, item))
         for link in state.links_at(item)
@@ -182,10 +183,10 @@ async def context(
         **await sessions(
             caller, [*dict.fromkeys((item, *parents, *plans, *above))], asked.size, collect.left_out
         ),
-        "untrusted": collect.untrusted if asked.untrusted else [],
+        "untrusted": collect.untrusted if untrusted else [],
     }
     collect.left_out |= await add_to_context(result, caller, item, asked.size)
-    collect.left_out["untrusted"] = 0 if asked.untrusted else len(collect.untrusted)
+    collect.left_out["untrusted"] = 0 if untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names
     result = fitted(result, asked.size - COUNT_SIZE, LISTS, ("text", "title"))

@@ -45,18 +45,22 @@ class Screening:
         return lambda item: barriers.at(item) or self._known_unreadable(caller, item)
 
     def _known_unreadable(self, caller: Caller, item: IssueId) -> Barrier | None:
+        return Barrier.UNREADABLE if self.is_unvouched(caller, item, trust_agents=True) else None
+
+    def is_unvouched(self, caller: Caller, item: IssueId, *, trust_agents: bool) -> bool:
+        """Whether its text is not approved, and known to be by somebody without rights. It does not ask GitHub."""
         state, rights = caller.state, self._remembered(caller, item.repo)
         if item not in state.items or approval_of(item, state):
-            return None
+            return False
         for writer in (state.items[item].author, *bot_editors(item, DESCRIPTION, state)):
             if writer.bot or not writer.login:
-                outsider = not is_agent(writer, item.repo, state)
+                outsider = not (trust_agents and is_agent(writer, item.repo, state))
             else:
                 right = rights.of(writer.id) if rights else None
                 outsider = right is not None and not right.covers(Permission.TRIAGE)
             if outsider:
-                return Barrier.UNREADABLE
-        return None
+                return True
+        return False
 
     def _remembered(self, caller: Caller, repo: RepoId) -> Rights | None:
         until, rights = self._rights.get(repo, (0, None))
@@ -69,9 +73,9 @@ class Screening:
             return
         undecided = (item for item in items if not barrier(item) and not approval_of(item, state))
         authors = {(state.items[item].author, item.repo) for item in undecided}
-        await asyncio.gather(*(self._learn(caller, *pair) for pair in authors))
+        await asyncio.gather(*(self.learn_right(caller, *pair) for pair in authors))
 
-    async def _learn(self, caller: Caller, author: Actor, repo: RepoId) -> None:
+    async def learn_right(self, caller: Caller, author: Actor, repo: RepoId) -> None:
         home = caller.state.repositories.get(repo)
         if author.bot or not author.login or home is None or home.installation is None:
             return
@@ -92,7 +96,7 @@ class Screening:
             return _refusal(caller, item, barrier)
         if (refused := await unreadable(caller, item)) and item in caller.state.items:
             author = caller.state.items[item].author
-            await self._learn(caller, author, item.repo)
+            await self.learn_right(caller, author, item.repo)
         return refused
 
 

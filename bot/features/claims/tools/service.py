@@ -85,8 +85,9 @@ class ClaimTools:
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
         item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
         token = None if asked.token is None else Index(asked.token)
-        if caller.grant.only:  # its runner decides how long the claim lasts
-            token, lasting = token_of(caller, item, None), None
+        if caller.grant.only and (own := token_of(caller, item, None)):  # only its runner renews
+            message = f"You still hold {caller.name(item)}."
+            return success(message, {"token": own, **caller.status(item)})
         renewal = WorkCalled(item, Verb.RENEW, caller.holder, token, lasting)
         if token and not lapsed(renewal, caller.state):
             return await self._answer(caller, renewal, "You still hold {}.")

@@ -161,3 +161,51 @@ def test_no_order_of_starts_ends_and_crashes_passes_a_limit(seed: int) -> None:
         assert len({job.item for job in jobs.values()}) == len(jobs) <= 3
     assert len(spent) >= 3
     assert all(len(costs) <= 2 and sum(costs) < 3.001 for costs in spent.values())
+
+
+@long
+def test_an_attempt_keeps_the_limits_of_its_own_machines_file() -> None:
+    harness = RunHarness(2)
+    job = harness.job(limits=runs.Limits(dollars=2, attempts=1))
+    other = harness.job(runner="desktop", limits=runs.Limits(minutes=1))
+
+    beat = harness.beat(job, 90, 1)
+    assert (beat.stop, beat.dollars_left) == (None, 1)
+    assert harness.end(job, Ending.CRASHED).asked
+    assert not harness.end(other, Ending.CRASHED).asked
+
+
+@long
+def test_more_slots_take_nothing_from_what_a_running_agent_was_allowed() -> None:
+    harness = RunHarness(2)
+    harness.limit(slots=1, daily_dollars=20)
+    job = harness.job()
+    harness.limit(slots=4)
+
+    assert harness.beat(job, 5, 6).dollars_left == 14
+    assert harness.next(2).reason == "daily_dollars"
+
+
+@long
+def test_no_attempt_is_spent_on_the_last_seconds_of_a_limit() -> None:
+    """An agent that is ended at its limit is charged only up to its last output."""
+    harness = RunHarness(2)
+    harness.limit(minutes=10, daily_minutes=20)
+    for _ in range(2):
+        assert harness.end(harness.job(), Ending.LIMIT, seconds=598).asked
+    harness.part()
+    harness.settle()
+    assert harness.next().reason == "daily_minutes"
+
+
+@long
+def test_an_issue_that_always_fails_on_a_machine_does_not_hold_up_its_repository() -> None:
+    harness, taken = RunHarness(2), []
+    for ending in (Ending.PUSH_FAILED, Ending.PUSH_FAILED, Ending.ASKED, Ending.PUSH_FAILED):
+        taken.append((job := harness.job()).item.removeprefix("gerivdb/"))
+        if ending is Ending.ASKED:
+            harness.says("anna", taken[-1], "/ecos stop")
+        harness.end(job, ending)
+        harness.wait(3 * MINUTE)
+    first, second = harness.issues
+    assert taken == [first, first, second, first]

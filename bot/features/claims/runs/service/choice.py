@@ -2,21 +2,21 @@
 
 from collections import Counter
 from collections.abc import Collection
+from functools import cache, cached_property
 
 from bot.api.caller import Caller
 from bot.features.claims.barriers import required_skills, skill_names
 from bot.features.claims.runs import arguments as types
-from bot.features.claims.runs.limits import Budget, Obstacle, budget_of, is_running
+from bot.features.claims.runs.limits import Budget, Obstacle, bookings, budget_of
 from bot.features.claims.runs.service.units import settings_of
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.repairs import repairable
 from bot.messaging.events.formats import timestamp
-from bot.record.clients import Ending
-from bot.state.feature_tables.approvals import approval_of
+from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.state.feature_tables.attempts import AGENT_RUNS, need_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.text.skills import label_digest
-from bot.vocabulary import Instant, IssueId
+from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.order import Selection
 
 ADVICE = {
@@ -34,25 +34,14 @@ ADVICE = {
 }
 
 
-async def is_vouched(caller: Caller, item: IssueId) -> bool:
-    """Whether a person with rights wrote or approved the text as it is now. Raises Outage."""
-    author = caller.state.items[item].author
-    if author.login and not author.bot:  # an outage makes no outsider
-        await caller.access.role(author, item.repo)
-    if item not in caller.state.items:
-        return False
-    body = (await caller.passages(item))[1]
-    return body.origin == "maintainer" or bool(body.approved_by)
-
-
 class Choice:
-    """For one state: use it before the next ``await``. ``unvouched``: until when an issue is not checked again."""
+    """For one state: use it before the next ``await``."""
 
-    def __init__(
-        self, caller: Caller, asked: types.Next, backlog: Backlog, unvouched: dict[IssueId, Instant]
-    ) -> None:
+    def __init__(self, caller: Caller, asked: types.Next, backlog: Backlog) -> None:
         self._caller, self._runner, self._backlog = caller, asked.runner, backlog
-        self._state, self._unvouched = caller.state, unvouched
+        self._state = caller.state
+        self._running = {booking.item for booking in bookings(self._state)}
+        self._obstacle_at = cache(self._obstacle)
         self.plan = caller.item(asked.plan) if asked.plan else None
         self._wanted = Selection(None if caller.works == caller.sees else caller.works)
         self.skills = tuple(sorted(map(label_digest, asked.skills)))
@@ -62,30 +51,45 @@ class Choice:
         self.closed = _closed(self.budget) if "open_pull_requests" in self.budget.limits else 0
 
     def best(self, tried: Collection[IssueId]) -> IssueId | None:
+        """An issue that keeps failing for a fault of the machine comes last: the fault may be in its branch."""
         if self.budget.obstacle(self._runner):
             return None
-        best = self._backlog.best(
-            self._caller,
-            self.plan,
-            self._wanted,
-            lambda item: item in tried or bool(self.why_not(item)),
-        )
-        return best.item if best else None
+        failing: dict[IssueId, Instant] = {}
+        barrier, runs = self._backlog.screening.known(self._caller), AGENT_RUNS.of(self._state)
+
+        def skip(item: IssueId) -> bool:
+            if item in tried or self.why_not(item):
+                return True
+            last = runs[item].attempts[-2:] if item in runs else ()
+            if sum(one.ending in MACHINE_FAULTS for one in last) == 2 and not barrier(item):
+                failing[item] = last[-1].began
+            return item in failing
+
+        best = self._backlog.best(self._caller, self.plan, self._wanted, skip)
+        return best.item if best else min(failing, key=failing.__getitem__, default=None)
+
+    def _obstacle(self, repo: RepoId, turn: bool) -> Obstacle | None:
+        return self.budget.obstacle_at(self._runner, repo, None if turn else self.closed)
+
+    @cached_property
+    def _repairs(self) -> list[IssueId]:
+        return self._backlog.repairs(self._caller, self.plan, self._wanted)
 
     def why_not(self, item: IssueId) -> str | None:
-        state, pull = self._state, repairable(self._caller, item)
+        """At a limit this is asked of each ready issue, so the limits come first, and once for each repository."""
+        state, turn = self._state, item in self._repairs
+        if obstacle := self._obstacle_at(item.repo, turn):
+            return obstacle
         if need_of(item, state):
             return "stopped"
-        if is_running(item, state):
+        if item in self._running:
             return "running"
-        if pull is not None and pull.repo != item.repo:
+        if turn and (pull := repairable(self._caller, item)) and pull.repo != item.repo:
             return "elsewhere"
-        if self.budget.now < self._unvouched.get(item, 0) and not approval_of(item, state):
+        if self._backlog.screening.is_unvouched(self._caller, item, trust_agents=False):
             return "unvouched"
         required = required_skills(item, self._named, state) if self.skills else None
-        if required and required.isdisjoint(self.skills):
-            return "no-skill"
-        return self.budget.obstacle_at(self._runner, item.repo, None if pull else self.closed)
+        return "no-skill" if required and required.isdisjoint(self.skills) else None
 
     def why_nothing(self) -> tuple[str, str]:
         """The reason and the message."""
@@ -96,10 +100,7 @@ class Choice:
             backlog.sorted(caller, self.plan, self._wanted),
             backlog.screening.known(caller),
         )
-        items = (
-            *backlog.repairs(caller, self.plan, self._wanted),
-            *(rank.item for rank in found.ready),
-        )
+        items = (*self._repairs, *(rank.item for rank in found.ready))
         reasons = Counter(ADVICE.get(barrier(item) or self.why_not(item) or "") for item in items)
         counts = found.counts()
         parts = [f"{count} {advice}" for advice, count in reasons.items() if advice]

@@ -11,7 +11,7 @@ from bot.features.claims.runs.branches import branch_in, shown
 from bot.record.fact import ItemObserved
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.repairs import REPAIRS, causes, issue_of
+from bot.state.feature_tables.repairs import REPAIRS, causes, issue_of, repair_of
 from bot.vocabulary import Duration, Instant, IssueId, ItemState, RepoId
 
 FIRST_LOOK, LAST_LOOK = Duration(2_000), Duration(600_000)
@@ -26,6 +26,14 @@ async def branch_of(caller: Caller, pull: IssueId) -> str:
     if branch is None:
         raise Outage(f"GitHub does not show {caller.name(pull)} at present")
     return branch
+
+
+def _is_watched(caller: Caller, pull: IssueId) -> bool:
+    """Whether it is from one of the caller's runs, and needs no repair yet."""
+    state = caller.state
+    if repair_of(pull, state).maker != caller.holder.agent or pull.repo not in caller.works:
+        return False
+    return not causes(pull, state) and issue_of(pull, state) in AGENT_RUNS.of(state)
 
 
 class Conflicts:
@@ -44,7 +52,7 @@ class Conflicts:
 
     def next_look(self, caller: Caller) -> Instant | None:
         """When an answer that GitHub is still working out is asked for again."""
-        looks = (look for pull, look in self._looks.items() if pull.repo in caller.works)
+        looks = (look for pull, look in self._looks.items() if _is_watched(caller, pull))
         return min((at for _, at, unsure in looks if 0 < unsure <= AWAITED_LOOKS), default=None)
 
     async def look(self, caller: Caller) -> None:
@@ -55,10 +63,8 @@ class Conflicts:
             for pull, look in self._looks.items()
             if pull in REPAIRS.of(state) and not causes(pull, state)
         }
-        for pull, repair in REPAIRS.of(state).items():
-            if repair.maker != caller.holder.agent or pull.repo not in caller.works:
-                continue
-            if causes(pull, state) or issue_of(pull, state) not in AGENT_RUNS.of(state):
+        for pull in REPAIRS.of(state):
+            if not _is_watched(caller, pull):
                 continue
             version = state.heads.get(pull), self._merges.get(pull.repo)
             known, at, unsure = self._looks.get(pull, (None, now, 0))

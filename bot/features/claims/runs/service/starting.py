@@ -15,7 +15,7 @@ from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.branches import is_runners
 from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
 from bot.features.claims.runs.rules import claim_of, started, time_until_lost
-from bot.features.claims.runs.service.choice import Choice, is_vouched
+from bot.features.claims.runs.service.choice import Choice
 from bot.features.claims.runs.service.pulls import Conflicts, branch_of
 from bot.features.claims.runs.service.units import left
 from bot.features.claims.runs.texts import question
@@ -23,7 +23,6 @@ from bot.features.claims.runs.watcher import vanished
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.next_issue import RECHECK
 from bot.features.claims.tools.repairs import repairable
-from bot.features.claims.tools.screening import REMEMBERED
 from bot.features.claims.tools.waiting import PAUSE
 from bot.frozen import replace
 from bot.messaging.tokens import Grants, digest_of, new_token
@@ -34,7 +33,7 @@ from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.repo_settings import settings_for
 from bot.state.visibility import may_know
-from bot.vocabulary import Duration, Index, Instant, IssueId, Language
+from bot.vocabulary import Duration, Index, IssueId, Language
 
 MOST_DEPENDENCIES = 20
 
@@ -55,11 +54,10 @@ class Starter:
     def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
         self._calls, self._backlog, self._tokens = calls, backlog, tokens
         self.conflicts = Conflicts(calls)
-        self._unvouched: dict[IssueId, Instant] = {}
         self._starting = Counter[str]()
 
     def _choice(self, caller: Caller, asked: types.Next) -> Choice:
-        return Choice(caller, asked, self._backlog, self._unvouched)
+        return Choice(caller, asked, self._backlog)
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         """Each look has the caller's present rights."""
@@ -71,7 +69,7 @@ class Starter:
                 job = await self._resumed(caller) or await self._start(caller, asked)
                 if job is not None or clock() >= end:
                     return self._result(caller, asked, job)
-                look = self.conflicts.next_look(caller)
+                look = self._may_start(caller, asked) and self.conflicts.next_look(caller)
                 pause = (look - caller.ports.now()) / 1000 if look else RECHECK
                 await turn.wait(rung, max(PAUSE, min(end - clock(), pause, RECHECK)))
                 caller = await caller_of(caller.grant, caller.access, caller.ports)
@@ -142,10 +140,16 @@ class Starter:
         return None
 
     async def _vouched(self, caller: Caller, item: IssueId) -> bool:
-        if await is_vouched(caller, item):
+        """Whether a person with rights wrote or approved the text as it is now. Raises Outage."""
+        author = caller.state.items[item].author
+        if author.login and not author.bot:  # an outage makes no outsider
+            await caller.access.role(author, item.repo)
+        if item not in caller.state.items:
+            return False
+        body = (await caller.passages(item))[1]
+        if body.origin == "maintainer" or body.approved_by:
             return True
-        now = caller.ports.now()
-        self._unvouched[item] = Instant(now + REMEMBERED)
+        await self._backlog.screening.learn_right(caller, author, item.repo)
         return False
 
     async def _try(self, caller: Caller, asked: types.Next, item: IssueId) -> types.Job | None:
