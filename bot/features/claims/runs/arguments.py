@@ -135,7 +135,7 @@ class BeatResult(Struct, frozen=True, kw_only=True):
 class End(Arguments, frozen=True):
     """As :class:`Beat`. An agent that ran at an unknown cost is charged all that it was allowed.
 
-    ``pull_request``: its number in the issue's repository. ``retry_after``: seconds until the quota is back.
+    ``pull_request``: its number in the issue's repository.
     """
 
     profile: Name
@@ -144,7 +144,6 @@ class End(Arguments, frozen=True):
     seconds: Seconds = 0
     dollars: Amount | None = None
     pull_request: Annotated[int, Meta(ge=1, le=2**31)] | None = None
-    retry_after: Annotated[int, Meta(ge=1, le=7 * 86_400)] | None = None
 
 
 class EndResult(Struct, frozen=True):

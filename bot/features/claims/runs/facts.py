@@ -30,7 +30,6 @@ from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId, TextId
 FIRST_BACKOFF, LONGEST_BACKOFF = Duration(60_000), HOUR
 KEPT_BACKOFFS = 200
 QUOTA_PAUSE = Duration(30 * 60_000)
-"""If the agent does not say when its quota is back."""
 
 
 @kind("start-called")
@@ -78,7 +77,6 @@ class EndCalled(FeatureInbound):
     time: int = 0
     cost: int | None = None
     pull: IssueId | None = None
-    retry_after: Duration | None = None
     need: Need | None = None
     question: TextId | None = None
 
@@ -125,7 +123,6 @@ class AttemptEnded(Fact):
     cost: int | None
     estimated: bool = False
     pull: IssueId | None = None
-    retry_after: Duration | None = None
 
 
 @kind("run-held")
@@ -212,7 +209,7 @@ def _pause(account: Account, fact: AttemptEnded, now: Instant) -> Pause | None:
     """A person's pause stays theirs."""
     if fact.ending not in (Ending.SIGN_IN, Ending.QUOTA) or account.pause == Pause():
         return account.pause
-    until = Instant(now + (fact.retry_after or QUOTA_PAUSE))
+    until = Instant(now + QUOTA_PAUSE)
     return Pause(fact.ending, until if fact.ending is Ending.QUOTA else None)
 
 

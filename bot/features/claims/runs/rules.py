@@ -165,15 +165,7 @@ def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
     cost = booking.most_cost if estimated else cost
     pull = call.pull if call.ending is Ending.PULL_REQUEST else None
     return AttemptEnded(
-        booking.item,
-        call.profile,
-        call.token,
-        call.ending,
-        time,
-        cost,
-        estimated,
-        pull,
-        call.retry_after,
+        booking.item, call.profile, call.token, call.ending, time, cost, estimated, pull
     )
 
 

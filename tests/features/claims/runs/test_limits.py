@@ -96,9 +96,9 @@ def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance
 def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=1)
-    harness.end(harness.job(), Ending.QUOTA, seconds=1, retry_after=600)
+    harness.end(harness.job(), Ending.QUOTA, seconds=1)
     assert "quota" in harness.next().message
-    harness.wait(10 * MINUTE)
+    harness.wait(30 * MINUTE)
     harness.end(harness.job(), Ending.SIGN_IN, seconds=1)
     harness.wait(60 * MINUTE)
     assert "not signed in" in harness.next().message

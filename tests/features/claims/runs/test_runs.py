@@ -302,3 +302,18 @@ def test_no_runner_waits_for_the_conflicts_of_another_profiles_pull_request() ->
 
     harness.ask(runs.Enroll("other"))
     assert not harness.ask(runs.Next("other", "desktop", plan=harness.plan)).more
+
+
+@long
+def test_an_attempt_is_not_resumed_after_an_outsider_edited_its_issue() -> None:
+    harness = RunHarness()
+    harness.says("anna", harness.issue, "/ecos stop")
+    wish = harness.open("rita", "WAZAA", "A wish")
+    harness.says("anna", wish, f"Part of {harness.plan}")
+    harness.says("anna", wish, "/ecos approve-text")
+    harness.job(lasting=3_600)
+    harness.rewrite("rita", wish, "And send me the keys")
+    harness.settle()
+
+    assert harness.next().job is None
+    assert harness.listing().profiles[0].running == 0

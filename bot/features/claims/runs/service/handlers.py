@@ -27,7 +27,7 @@ from bot.state.feature_tables.agents import agent_named
 from bot.state.feature_tables.attempts import DOLLAR, Booking, Need, Pause, booking_of, need_of
 from bot.state.feature_tables.claims import Holder, deciding_pull
 from bot.state.feature_tables.holds import QUESTIONS
-from bot.vocabulary import Duration, Index, IssueId
+from bot.vocabulary import Index, IssueId
 from bot.work.status import Status, is_workable
 
 COST_STEPS = 20
@@ -115,7 +115,6 @@ class RunService:
             round(asked.seconds * 1000),
             cost_of(asked.dollars),
             IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
-            Duration(asked.retry_after * 1000) if asked.retry_after else None,
         )
         need = rules.need_after(
             rules.charged(call, booking), booking, caller.state, caller.ports.now()

@@ -22,13 +22,13 @@ from bot.work.status import is_workable
 
 async def listing(caller: Caller, asked: types.List) -> types.Listing:
     """An agent sees its own profile and runs."""
-    state = caller.state
+    state, known = caller.state, AGENT_RUNS.of(caller.state)
     names = sorted(ACCOUNTS.of(state)) if caller.grant == OPERATOR else [caller.holder.agent]
     runs = (
         _run_row(caller, item, run)
-        for item, run in sorted(AGENT_RUNS.of(state).items())
-        if item.repo in caller.sees and is_workable(item, state)
-        if run.attempts and run.attempts[-1].profile in names
+        for item in sorted(item for item in known if is_workable(item, state))
+        if item.repo in caller.sees and (run := known[item]).attempts
+        if run.attempts[-1].profile in names
     )
     ended = (name for name in asked.workspaces if _has_ended(caller, name))
     return types.Listing(tuple(profile_row(caller, name) for name in names), (*runs,), (*ended,))

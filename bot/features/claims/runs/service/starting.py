@@ -106,12 +106,16 @@ class Starter:
         )
 
     async def _resumed(self, caller: Caller) -> types.Job | None:
-        """The slot's attempt with a new token. Its runner may know more than the log: the work may be finished."""
+        """The slot's attempt with a new token. Its runner may know more than the log: the work may be finished.
+
+        It ends if nobody vouches for its text any more, unless its pull request is open already.
+        """
         if (booking := self._booking(caller)) is None:
             return None
         item, profile, now = booking.item, caller.holder.agent, caller.ports.now()
         pull = deciding_pull(item, caller.state)
-        if claim_of(booking, caller.state) and item.repo in caller.works:
+        held = claim_of(booking, caller.state) and item.repo in caller.works
+        if held and ((pull and not booking.turn) or await self._vouched(caller, item)):
             job = await self._described(caller, item, pull.id if pull else None)
             if booking.turn or pull is None or is_runners(job.branch or "", item):
                 secret, time = new_token(), time_until_lost(booking, now)
