@@ -83,7 +83,8 @@ async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
         tasks = [asyncio.create_task(processes.keep(n, one.settings)) for n, one in members.items()]
         try:
             while processes.leader is None and not processes.faults:
-                for ended in (await asyncio.wait(tasks, timeout=0.05))[0]:
+                await asyncio.sleep(0.05)
+                for ended in filter(asyncio.Task.done, tasks):
                     ended.result()
             yield processes
         finally:

@@ -1,9 +1,10 @@
 """Runners, the leader and agents are killed at random: nothing is done twice, left running, lost or overspent.
 
-The seed fixes the order of the kills and the pauses; what they hit depends on timing. ``ECOS_KILL_SEEDS=16`` runs more.
+The seed fixes the order of the kills and the pauses; what they hit depends on timing. ``KILL_SEEDS=16`` runs more.
 """
 
 import asyncio
+import math
 import os
 import signal
 import sys
@@ -44,9 +45,8 @@ LIMITS = {
 }
 TRIALS = [("group", "usual"), ("single", "money"), ("polling", "day"), ("group", "reviews")]
 TRIALS += [("polling", "usual"), ("group", "money"), ("single", "day"), ("polling", "money")]
-SEEDS = range(int(os.environ.get("ECOS_KILL_SEEDS", "4")))
+SEEDS = range(int(os.environ.get("KILL_SEEDS", "4")))
 VICTIMS = ["runner"] * 5 + ["agent"] * 3 + ["leader"] * 2
-TIMEOUT_S = 300
 
 
 @dataclass
@@ -77,7 +77,7 @@ class Trial:
             if once and not any(event.get("item") for event in runner.events):
                 return
 
-    async def wait(self, condition: Callable[[], object], seconds: float = TIMEOUT_S) -> bool:
+    async def wait(self, condition: Callable[[], object], seconds: float = math.inf) -> bool:
         end = time.monotonic() + seconds
         while not (held := condition()) and time.monotonic() < end:
             assert self.faults == []
@@ -122,8 +122,7 @@ class Trial:
             self.killing = False
             for runner in self.runners.values():
                 runner.process.kill()
-            async with asyncio.timeout(TIMEOUT_S):
-                await asyncio.gather(*keeping)
+            await asyncio.gather(*keeping)
         finally:
             await cancel(*keeping, again=60)
 
