@@ -26,7 +26,9 @@ from bot.system.tasks import cancel, wait_for
 
 BEAT_SECONDS = 2.0
 CLAIM_SECONDS = 300
-"""A claim expires so long after its last beat. If the bot does not answer, the agent is stopped a tenth earlier."""
+"""A claim expires so long after the last beat that the bot has stored, which may be a fifth of this old."""
+UNRENEWED = 0.7
+"""The part of that time without an answer after which the agent is stopped. A last beat and its end need the rest."""
 GRACE_SECONDS = 20
 """For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
 CONTEXT_SIZE = 40_000
@@ -148,7 +150,7 @@ class Attempt:
                 await wait_for(self._beat(), CLAIM_SECONDS / 20)
                 renewed = sent
             except (Outage, TimeoutError):
-                if sent - renewed > 0.9 * CLAIM_SECONDS:
+                if time.monotonic() - renewed > UNRENEWED * CLAIM_SECONDS:
                     self.stop(Ending.STOPPED, "the claim could not be renewed")
 
     async def _beat(self, *, insist: bool = False) -> None:
@@ -222,8 +224,10 @@ class Attempt:
             if self.dollars is None and job.dollars_left is not None:
                 return Result(Ending.CRASHED, "its runner was killed, and the cost is not known")
             conflicts = await workspace.prepare()
-            if failure := await self._set_up(workspace):
-                return failure
+            if workspace.needs_setup and self._parts.profile.setup_for(job.repository):
+                if failure := await self._set_up(workspace):
+                    return failure
+                conflicts = conflicts and await workspace.prepare()
             unpushed = saved.unpushed_turn == job.turn
             if not conflicts and (unpushed or job.needs_repair == ("conflicts",)):
                 result = await self._judge(workspace, passed_before=True)
@@ -247,12 +251,12 @@ class Attempt:
         return self._parts.launch(self.job, workspace)
 
     async def _set_up(self, workspace: Workspace) -> Result | None:
-        if workspace.needs_setup and self._parts.profile.setup_for(self.job.repository):
-            self.activity = "setting up"
-            ended = await supervise.run_setup(self._launch(workspace))
-            if ended.kind != "exited":
-                return Result(Ending.SETUP_FAILED, ended.detail)
-            await workspace.set_up_done()
+        self.activity = "setting up"
+        await workspace.begin_set_up()
+        ended = await supervise.run_setup(self._launch(workspace))
+        if ended.kind != "exited":
+            return Result(Ending.SETUP_FAILED, ended.detail)
+        await workspace.set_up_done()
         return None
 
     async def _work(self, workspace: Workspace, prompt: str) -> Result:
@@ -272,8 +276,8 @@ class Attempt:
         """``passed_before``: the agent has done its part, and it may be on GitHub already."""
         self._begin("push" if passed_before else "judge", "testing")
         changes = await workspace.collect()
-        reviewed = self.job.turn or self.job.previous in (Ending.PULL_REQUEST, Ending.NO_CHANGE)
-        if not changes.files or (reviewed and not (changes.edited or passed_before)):
+        same = not (changes.edited or passed_before)
+        if not changes.files or (same and (self.job.turn or await self._is_closed(workspace))):
             await self._check_claim()  # it may have asked a question
             return Result(Ending.NO_CHANGE, "nothing was changed")
         if changes.conflicts:
@@ -285,8 +289,15 @@ class Attempt:
                 await self._check_claim()
                 return Result(Ending.TESTS_FAILED, ended.detail, ended.output)
         self._begin("push", "pushing")
+        if self.job.turn and await self._is_closed(workspace):
+            return Result(Ending.STOPPED, "its pull request was closed meanwhile")
         await self._check_claim()
         return await self._publish(workspace, tested=tested)
+
+    async def _is_closed(self, workspace: Workspace) -> bool:
+        """Whether a person has merged or rejected the branch's pull request."""
+        pull = await self._parts.pulls.newest(workspace.ref.repo, workspace.branch)
+        return pull is not None and pull.state != "open"
 
     async def _publish(self, workspace: Workspace, *, tested: bool) -> Result:
         job, self._publishing = self.job, True

@@ -5,18 +5,17 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Literal
 
-from bot.errors import Misconfigured
 from bot.features.claims.runs.arguments import Job
 from bot.record.clients import Ending
 from bot.runner.agents import launch
 from bot.runner.agents.profiles import Profile
 from bot.runner.connection import Connection
 from bot.runner.folder import Folder
+from bot.runner.git.program import check_git
 from bot.runner.git.workspace import Workspace, Workspaces
 from bot.runner.prompt import Entry, Situation, prompt_for
 from bot.runner.pulls import Pulls
 from bot.system.clock import wall_clock
-from bot.system.places import find_program
 from bot.system.terminal import join
 from bot.vocabulary import Instant, IssueRef, RepoName
 
@@ -48,8 +47,7 @@ class Parts:
 
     def check(self) -> None:
         """Raise Misconfigured for a missing program, before an issue is claimed for nothing."""
-        if find_program("git") is None:
-            raise Misconfigured("`ecos run` needs git, which is not on the PATH: install it")
+        check_git()
         root = self.folder.root
         job = launch.Job(self.profile, "", root, root, root, root, self.environment)
         first = self.profile.setup[:1] or self.profile.test  # the set-up may install the others

@@ -72,7 +72,7 @@ class Pulls:
 
     async def open(self, ref: IssueRef, branch: str, title: str, body: str) -> PullRequest:
         """The open pull request of ``branch``, or a new draft. An issue that has ended gets no second one."""
-        found = await self._newest(ref.repo, branch)
+        found = await self.newest(ref.repo, branch)
         if found and (found.state == "open" or await self.has_ended(ref)):
             return found
         base = (await self.remote(ref.repo)).default_branch
@@ -84,12 +84,13 @@ class Pulls:
         if isinstance(outcome, Answer) and outcome.status == 201:
             return PullRequest(parse(outcome.body, _Pull, what).number, "open", created=True)
         # The answer may have been lost, or an earlier request arrived late. GitHub allows one for each branch.
-        if (found := await self._newest(ref.repo, branch)) and found.state == "open":
+        if (found := await self.newest(ref.repo, branch)) and found.state == "open":
             return found
         answer = spoken(outcome, what)
         raise Outage(f"GitHub refused {what} with {answer.status}: {_why(answer)}")
 
-    async def _newest(self, repo: RepoName, branch: str) -> PullRequest | None:
+    async def newest(self, repo: RepoName, branch: str) -> PullRequest | None:
+        """The open one, or else the last."""
         query = (("head", f"{repo.owner}:{branch}"), ("state", "all"), ("per_page", "100"))
         call = Call(None, "GET", f"{repository_path(repo)}/pulls", query)
         pulls = parsed(await self.github.send(call), list[_Pull], f"the pull requests of {repo}")

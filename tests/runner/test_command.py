@@ -63,6 +63,19 @@ def test_it_needs_a_token_for_github(run: Run, monkeypatch: pytest.MonkeyPatch) 
     )
 
 
+@pytest.mark.skipif(sys.platform == "win32", reason="needs a shell")
+def test_a_git_that_would_run_the_agents_hooks_is_refused(
+    run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "git").write_bytes(b"#!/bin/sh\necho git version 2.30.2\n")
+    (tmp_path / "git").chmod(0o700)
+    monkeypatch.setenv("PATH", str(tmp_path))
+
+    code, said = run("--agent", "lost", GH_TOKEN="ghp_0", **ELSEWHERE)
+
+    assert (code, said) == (2, "This needs git 2.32 or newer on the PATH: install it.\n")
+
+
 def test_logs_are_found_by_any_name_of_the_issue(run: Run, tmp_path: Path) -> None:
     folder = Folder(tmp_path / "ecos/run")
     with folder.named("mine"):

@@ -9,7 +9,7 @@ from pathlib import Path
 from starlette.requests import Request
 from starlette.responses import Response
 
-from bot.lab.runs.repositories import Repositories, check_git
+from bot.lab.runs.repositories import OLDEST_GIT, Repositories
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.call import can_see
 from bot.lab.sandbox.caller import AsNobody, AsUser, caller_of
@@ -19,6 +19,7 @@ from bot.lab.sandbox.model.records import Commit, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.permits import allow
 from bot.lab.sandbox.shell import Sandbox
+from bot.runner.git.program import check_git
 from bot.vocabulary import RepoId, RepoName, UserId
 
 FETCH, PUSH = "git-upload-pack", "git-receive-pack"
@@ -109,7 +110,7 @@ class GitServer:
 
 def serve_git(box: Sandbox, folder: Path) -> GitServer:
     """Give each repository of a sandbox that has no commits yet a real one, with a README. Raises Misconfigured."""
-    check_git()
+    check_git(OLDEST_GIT)
     server = GitServer(box, Repositories(folder))
     store = replace(box.world.store, git=server.git)
     for repo in store.repositories.values():

@@ -30,7 +30,7 @@ from bot.lab.demo.run import DemoRun, Variant, demo_run
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.git_server import GitServer, serve_git
 from bot.lab.runs.person import Person, closed_by
-from bot.lab.runs.repositories import check_git, plain_environment
+from bot.lab.runs.repositories import OLDEST_GIT, plain_environment
 from bot.lab.runs.scripts import Scripts
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
@@ -38,6 +38,7 @@ from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository, SeedUser
 from bot.lab.sandbox.stories.story import Story
+from bot.runner.git.program import check_git
 from bot.system.child_process import ChildProcess
 from bot.system.clock import wall_clock
 from bot.system.tasks import cancel
@@ -209,7 +210,7 @@ async def run_lab(
     folder: Path, story: Story | None = None, variant: Variant = Variant(), port: int = 0
 ) -> AsyncIterator[Lab]:
     """The acts of ``story`` are played first; it needs the accounts of :func:`shop`. Raises Misconfigured."""
-    check_git()
+    check_git(OLDEST_GIT)
     folder = folder.absolute()  # noqa: ASYNC240
     story = replace(story or shop("api", "web"), starts=wall_clock())
     variant = replace(variant, timeouts=variant.timeouts or replace(TIMEOUTS, polling=_POLLING))

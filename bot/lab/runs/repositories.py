@@ -1,16 +1,13 @@
 """The bare git repositories behind the sandbox. Calls block, so the world does not change while git works."""
 
 import os
-import re
 import subprocess
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from immutables import Map
 
-from bot.errors import Misconfigured
 from bot.lab.sandbox.model.commits import MAIN
 from bot.lab.sandbox.model.git import Signature
 from bot.vocabulary import RepoId
@@ -25,16 +22,6 @@ def plain_environment() -> dict[str, str]:
     """That of this process, but git reads none of the user's settings."""
     kept = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     return kept | {"GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
-
-
-def check_git() -> None:
-    """Raises Misconfigured if git is missing or too old."""
-    found = None
-    with suppress(OSError):
-        said = subprocess.run(["git", "version"], capture_output=True, check=False)  # noqa: S607
-        found = re.search(rb"(\d+)\.(\d+)", said.stdout)
-    if found is None or (int(found[1]), int(found[2])) < OLDEST_GIT:
-        raise Misconfigured("This needs git {}.{} or newer: install it.".format(*OLDEST_GIT))
 
 
 @dataclass(slots=True)

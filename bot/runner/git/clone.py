@@ -69,8 +69,11 @@ class Clone:
 
     def _online(self, git: Git, remote: Remote) -> Git:
         secret = base64.b64encode(f"x-access-token:{self._token()}".encode()).decode()
-        header = {f"http.{remote.clone_url}.extraHeader": f"Authorization: Basic {secret}"}
-        return self._here(git).with_settings(_NETWORK | header)
+        url = remote.clone_url
+        header = {f"http.{url}.extraHeader": f"Authorization: Basic {secret}"}
+        # The longest rule wins. The user's may lead to SSH, which would wait for a passphrase.
+        same = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
+        return self._here(git).with_settings(_NETWORK | header | same)
 
     async def fetch(self, remote: Remote, branch: str) -> dict[str, str]:
         """The commit of each ref, once GitHub's are fetched. Slots that wait together share one fetch."""

@@ -1,18 +1,22 @@
 """Runs git: without a shell, prompts or hooks, and under a lock that lasts as long as git does."""
 
 import asyncio
+import re
+import subprocess
 from asyncio.subprocess import PIPE
 from collections.abc import AsyncIterator, Mapping
-from contextlib import asynccontextmanager, closing
+from contextlib import asynccontextmanager, closing, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Self
 
-from bot.errors import Outage
+from bot.errors import Misconfigured, Outage
 from bot.system.child_process import ChildProcess
 from bot.system.locks import FileLock
 from bot.system.places import find_program
 
+OLDEST = (2, 32)
+"""An older git ignores the variables that turn off hooks and the user's settings."""
 TIMEOUT = 1800
 """Seconds for one command, which may be a large clone. A transfer that stalls ends after a minute."""
 NOTHING = "/dev/null"
@@ -34,6 +38,19 @@ _SETTINGS = {
     "maintenance.auto": "false",
     "submodule.recurse": "false",
 }
+
+
+def check_git(oldest: tuple[int, int] = OLDEST) -> None:
+    """Raises Misconfigured if git is missing or too old."""
+    found = None
+    if program := find_program("git"):
+        with suppress(OSError):
+            said = subprocess.run([program, "version"], capture_output=True, check=False)  # noqa: S603
+            found = re.search(rb"(\d+)\.(\d+)", said.stdout)
+    if found is None or (int(found[1]), int(found[2])) < oldest:
+        raise Misconfigured(
+            "This needs git {}.{} or newer on the PATH: install it.".format(*oldest)
+        )
 
 
 class GitFailed(Outage):
@@ -81,7 +98,7 @@ class Git:
         """Its output. ``given`` is its input, and ``ok`` the exit codes that are no failure. Raises Outage."""
         program = find_program("git")
         if program is None:
-            raise Outage("git is not on the PATH: install git 2.32 or newer")
+            raise Outage("git is not on the PATH: install it")
         environment = {**self.environment, "GIT_CONFIG_COUNT": str(len(self.settings))}
         for number, (key, value) in enumerate(self.settings.items()):
             environment |= {f"GIT_CONFIG_KEY_{number}": key, f"GIT_CONFIG_VALUE_{number}": value}

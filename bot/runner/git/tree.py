@@ -17,7 +17,8 @@ from bot.system.places import SYSTEM_VARIABLES
 
 _VARIABLES = ("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP", "TMP", "TZ")
 _VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
-_REDIRECTS = ("commondir", "config.worktree", "shallow", "info/grafts", "info/sparse-checkout")
+_REDIRECTS = (".git", "commondir", "config.worktree", "shallow")
+_REDIRECTS += ("info/grafts", "info/sparse-checkout")
 _UNFINISHED = (
     "MERGE_HEAD",
     "MERGE_MSG",
@@ -101,7 +102,8 @@ class Tree:
             await git("read-tree", parent)
         listed = await git("ls-files", "-z", "--modified", "--others", "--exclude-standard")
         # Tracked names first: a file may have become a folder.
-        if files := [name for name in reversed(names(listed)) if not name.endswith("/")]:
+        # A submodule changes only if the agent stages it: after a merge, its checkout is behind.
+        if files := [one for one in reversed(names(listed)) if not self._is_repository(one)]:
             update = ("update-index", "--add", "--remove", "--replace", "-z", "--stdin")
             await git(*update, given="".join(f"{name}\0" for name in files))
         tree, commit = (await git("write-tree")).strip(), parent
@@ -119,6 +121,10 @@ class Tree:
         for name in _UNFINISHED:
             remove_tree(self._own / name)
         return commit, aside
+
+    def _is_repository(self, name: str) -> bool:
+        path = self._path / name
+        return not path.is_symlink() and os.path.lexists(path / ".git")
 
     async def _commit_of(self, name: str) -> str:
         found = await self._git("rev-parse", "-q", "--verify", f"{name}^{{commit}}", ok=(0, 1))

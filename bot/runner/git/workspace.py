@@ -224,16 +224,24 @@ class Workspace:
         self._save(busy=True)
         if theirs and record.commit == record.pushed != theirs:
             await tree.check_out(theirs, clean=False)  # a person may have rewritten the branch
-        record.pushed = theirs
+        record.pushed = theirs or record.pushed  # what a person has deleted is no new work
         branches = (self.branch, *more) if theirs else more
         commit, conflicts = await tree.merge(*(ORIGIN + branch for branch in branches))
         await self._keep(git, commit)
         return conflicts
 
+    async def begin_set_up(self) -> None:
+        """What is written from now on is no part of the work. A merge with conflicts is undone: prepare again later."""
+        async with self._step("set up") as git:
+            self._save(busy=True)
+            await (await self._tree(git)).check_out(self._record.commit, clean=False)
+
     async def set_up_done(self) -> None:
-        """What the set-up command has added is no part of the work."""
+        """Files that the set-up command has added stay, and are ignored. Its changes to the others are undone."""
         async with self._step("record the set-up of") as git:
-            await (await self._tree(git)).ignore_untracked()
+            tree = await self._tree(git)
+            await tree.check_out(self._record.commit, clean=False)
+            await tree.ignore_untracked()
             self._record.set_up = True
             self._save(busy=False)
 

@@ -1,0 +1,60 @@
+"""Workspaces beside a set-up command, submodules, and the user's own git."""
+
+from pathlib import Path
+
+import pytest
+
+from tests.runner.git.origin import Origin, commit, git, write
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+
+
+@pytest.fixture
+def origin(tmp_path: Path) -> Origin:
+    return Origin(tmp_path)
+
+
+async def test_a_branch_that_a_person_deleted_is_no_new_work(origin: Origin) -> None:
+    work = await origin.prepared()
+    commit(work.path, {"b.txt": ""})
+    await work.collect()
+    await work.push()
+    git(origin.bare, "branch", "-D", work.branch)
+    await work.prepare()
+    assert not (await work.collect()).edited
+
+
+async def test_a_workspace_cannot_pass_for_another_repository(origin: Origin) -> None:
+    work = await origin.prepared()
+    write(work.path, {".git/.git": f"gitdir: {origin.person / '.git'}\n"})
+    await work.remove()
+    assert git(work.shared.parent, "for-each-ref", "refs/kept") == ""
+
+
+async def test_an_address_is_not_rewritten_as_for_ssh(origin: Origin) -> None:
+    settings, site = origin.folder / "settings", origin.folder.as_uri()
+    for key in ("insteadOf", "pushInsteadOf"):
+        git(origin.folder, "config", "-f", str(settings), f"url.{site}/none/.{key}", f"{site}/")
+    origin.environment["GIT_CONFIG_GLOBAL"] = str(settings)
+    work = await origin.prepared()
+    commit(work.path, {"b.txt": ""})
+    await work.collect()
+    await work.push()
+    assert work.branch in origin.branches()
+
+
+async def test_a_submodule_that_was_not_updated_undoes_no_upgrade(origin: Origin) -> None:
+    git(origin.person, "init", "lib")
+
+    def upgrade() -> None:
+        commit(origin.person / "lib", {})
+        commit(origin.person, {})
+        git(origin.person, "push", str(origin.bare), "main")
+
+    upgrade()
+    work = await origin.prepared()
+    git(work.path, "clone", str(origin.person / "lib"), "lib")
+    write(work.path, {"b.txt": ""})
+    upgrade()
+    await work.prepare()
+    assert (await work.collect()).files == ("b.txt",)

@@ -1,0 +1,129 @@
+"""``ecos run`` when people, the set-up or the bot get in the way of an attempt."""
+
+import asyncio
+import json
+import os
+import signal
+import sys
+import time
+
+import pytest
+
+from bot.lab.runs.lab import PROFILE, USER, Lab, Runner
+from bot.lab.runs.scripts import Step
+from bot.lab.sandbox import acts
+from bot.system.child_process import ChildProcess
+from bot.vocabulary import RepoName
+from tests.runner.test_attempts import ecos, endings, in_lab, start, written
+
+pytestmark = pytest.mark.long
+posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals")
+CLOSE = acts.CloseIssue(USER, RepoName("shop", "api"), 2)
+
+
+async def reject(lab: Lab, item: str, runner: Runner) -> None:
+    await lab.stage.rest()
+    asked = len(lab.comments(item)) + 1
+    lab.act(CLOSE)
+    await lab.until(lambda: len(lab.comments(item)) >= asked, runner)
+
+
+@in_lab
+async def test_what_the_set_up_writes_is_never_pushed(lab: Lab) -> None:
+    first = lab.open("api", "Lock the versions")
+    lab.scripts.set(first, Step(write={"lock": "1"}))
+    async with lab.runner() as runner:
+        await lab.until(lambda: lab.is_closed(first), runner)
+    item = lab.open("api", "Add a table")
+    code = (
+        "import sys; [open(name, 'w').write('2') for name in ('lock', sys.argv[1])]; sys.exit(%d)"
+    )
+
+    lab.profiles[PROFILE]["setup"] = [sys.executable, "-c", code % 1, "half"]
+    assert (await start(lab, "--once"))[0] == 1
+    lab.profiles[PROFILE]["setup"] = [sys.executable, "-c", code % 0, "whole"]
+    await ecos(lab, "resume", PROFILE)
+    async with lab.runner() as runner:
+        await lab.until(lambda: lab.is_closed(item), runner)
+
+    assert [lab.files("api").get(name) for name in ("lock", "half", "whole")] == ["1", None, None]
+
+
+@in_lab
+async def test_a_pull_request_that_is_closed_during_its_repair_gets_no_second(lab: Lab) -> None:
+    item = lab.open("api", "Add a table")
+    lab.person.reviews[item] = "Add a test."
+    lab.scripts.set(item, Step(), Step(seconds=1))
+
+    async with lab.runner() as runner:
+        await lab.until(lambda: lab.scripts.starts(item)[1:], runner)
+        lab.act(CLOSE)
+        await lab.until(lambda: endings(runner, item)[1:], runner)
+        assert endings(runner, item) == ["pull-request", "stopped"]
+        await lab.stage.rest()
+        await lab.until(lambda: runner.events[-1]["event"] == "idle", runner)
+
+    assert "needs a person: rejected" in (await ecos(lab, "status"))[1]
+
+
+@in_lab
+async def test_only_new_work_follows_a_rejected_pull_request(lab: Lab) -> None:
+    item, lab.person.merges = lab.open("api", "Add a table"), False
+    lab.scripts.set(item, Step(), Step(write={}, exit_code=1), Step(write={}), Step())
+
+    async with lab.runner() as runner:
+        await lab.until(lambda: endings(runner, item), runner)
+        await reject(lab, item, runner)
+        lab.comment(item, "Use another way.")
+        await lab.until(lambda: endings(runner, item).count("pull-request") == 2, runner)
+
+    assert endings(runner, item) == ["pull-request", "crashed", "no-change", "pull-request"]
+    assert [pull.open for pull in lab.pulls()[item]] == [False, True]
+    lab.faults = list  # type: ignore[method-assign]
+
+
+@in_lab
+async def test_an_agent_is_stopped_before_a_silent_bot_lets_its_claim_expire(lab: Lab) -> None:
+    item, lasting = lab.open("api", "Long"), 30
+    lab.scripts.set(item, Step(seconds=600))
+    (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
+    code = (
+        f"import runpy, bot.runner.attempt as a; a.CLAIM_SECONDS, a.BEAT_SECONDS = {lasting}, 0.2\n"
+        "runpy.run_module('bot', run_name='__main__')"
+    )
+    where = ("--profiles", profiles, "--folder", lab.folder / "runner", "--agent", PROFILE)
+    runner = await ChildProcess(
+        (sys.executable, "-c", code, "run", *where), lab.environment()
+    ).start()
+    try:
+        await lab.until(lambda: written(lab, "issue-1.txt"))
+        lab.stage.bot.kill()
+        # The bot may have stored no beat for a fifth of the time.
+        expires, running = time.monotonic() + 0.8 * lasting, "runner/issues/*/running"
+        while [*lab.folder.glob(running)]:
+            assert time.monotonic() < expires
+            await asyncio.sleep(0.1)
+        await lab.stage.bot.mind()
+    finally:
+        await runner.stop()
+
+
+@posix
+@in_lab
+async def test_a_second_interrupt_does_not_wait_for_the_bot(lab: Lab) -> None:
+    item = lab.open("api", "Long")
+    lab.scripts.set(item, Step(seconds=600))
+
+    async with lab.runner() as runner:
+        await lab.until(lambda: written(lab, "issue-1.txt"), runner)
+        lab.stage.bot.kill()
+        os.kill(runner.process.pid, signal.SIGINT)
+        while "Ctrl-C again" not in runner.errors.read_text("utf-8"):  # noqa: ASYNC110
+            await asyncio.sleep(0.02)
+        os.kill(runner.process.pid, signal.SIGINT)
+        assert await runner.process.wait() == 130
+        await lab.stage.bot.mind()
+
+    assert "was not given back" not in json.dumps(runner.events)
+    with pytest.raises(ProcessLookupError):
+        os.kill(lab.scripts.starts(item)[0].pid, 0)
