@@ -31,7 +31,6 @@ UNRENEWED = 0.7
 """The part of that time without an answer after which the agent is stopped. A last beat and its end need the rest."""
 GRACE_SECONDS = 20
 """For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
-CONTEXT_SIZE = 40_000
 _CUT_SHORT = {
     "silent": Ending.SILENT,
     "limit": Ending.LIMIT,
@@ -155,12 +154,16 @@ class Attempt:
 
     async def _beat(self, *, insist: bool = False) -> None:
         """An agent that has finished is judged, even if it ended at its limit."""
-        bot = self._parts.bot
+        bot, progress = self._parts.bot, self.progress
         beat = runs.Beat(
             self._parts.profile.name, self.job.token, self.seconds, self.dollars or None
         )
+        alive, spent = progress.alive, progress.dollars or 0
         answer = await (bot.insist if insist else bot.call)(BEAT, beat)
         self._resize(answer.slots)
+        if not answer.stop:  # a person may have raised a limit
+            progress.most_seconds = answer.seconds_left and alive + answer.seconds_left
+            progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
         if answer.stop and not (answer.stop is Ending.LIMIT and self._stage in ("judge", "push")):
             self.stop(answer.stop, answer.message)
 
@@ -240,7 +243,7 @@ class Attempt:
 
     async def _context(self) -> Entry:
         """The agent's own token sees only what the issue's readers may. It ends with the claim."""
-        asked = Context(self.job.item, CONTEXT_SIZE)
+        asked = Context(self.job.item, runs.CONTEXT_SIZE)
         try:
             return await self._parts.bot.insist(CONTEXT, asked, self.job.issue_token)
         except (Misconfigured, UserMistake) as refusal:

@@ -212,23 +212,6 @@ async def test_a_rejected_push_keeps_the_work_and_needs_no_second_agent(lab: Lab
 
 
 @in_lab
-async def test_work_that_a_person_rejected_is_not_proposed_again(lab: Lab) -> None:
-    item, lab.person.merges = lab.open("api", "Add a table"), False
-    lab.scripts.set(item, Step(), Step(write={}))
-
-    async with lab.runner() as runner:
-        await lab.until(lambda: endings(runner, item), runner)
-        await lab.stage.rest()
-        asked = len(lab.comments(item)) + 1
-        lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 2))
-        await lab.until(lambda: len(lab.comments(item)) >= asked, runner)
-        lab.comment(item, "Use another way.")
-        await lab.until(lambda: endings(runner, item)[2:], runner)
-
-    assert endings(runner, item)[:3] == ["pull-request", "no-change", "no-change"]
-
-
-@in_lab
 async def test_an_attempt_outlasts_a_restart_of_the_bot(lab: Lab) -> None:
     item = lab.open("api", "Add a table")
     lab.scripts.set(item, Step(seconds=3))

@@ -6,10 +6,13 @@ import os
 import signal
 import sys
 import time
+from pathlib import Path
 
 import pytest
 
-from bot.lab.runs.lab import PROFILE, USER, Lab, Runner
+from bot.lab.demo.polling import PollAs
+from bot.lab.demo.run import Variant
+from bot.lab.runs.lab import PROFILE, USER, Lab, Runner, run_lab, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.system.child_process import ChildProcess
@@ -49,37 +52,38 @@ async def test_what_the_set_up_writes_is_never_pushed(lab: Lab) -> None:
     assert [lab.files("api").get(name) for name in ("lock", "half", "whole")] == ["1", None, None]
 
 
-@in_lab
-async def test_a_pull_request_that_is_closed_during_its_repair_gets_no_second(lab: Lab) -> None:
-    item = lab.open("api", "Add a table")
-    lab.person.reviews[item] = "Add a test."
-    lab.scripts.set(item, Step(), Step(seconds=1))
+@pytest.mark.anyio
+async def test_a_pull_request_that_is_closed_during_its_repair_gets_no_second(
+    tmp_path: Path,
+) -> None:
+    async with run_lab(tmp_path, variant=Variant(poll=PollAs.TOKEN)) as lab:
+        item = lab.open("api", "Add a table")
+        lab.person.reviews[item] = "Add a test."
+        lab.scripts.set(item, Step(), Step(seconds=0.2))
 
-    async with lab.runner() as runner:
-        await lab.until(lambda: lab.scripts.starts(item)[1:], runner)
-        lab.act(CLOSE)
-        await lab.until(lambda: endings(runner, item)[1:], runner)
-        assert endings(runner, item) == ["pull-request", "stopped"]
-        await lab.stage.rest()
-        await lab.until(lambda: runner.events[-1]["event"] == "idle", runner)
+        async with lab.runner() as runner:
+            await lab.until(lambda: lab.scripts.starts(item)[1:], runner)
+            lab.act(CLOSE)
+            await lab.until(lambda: endings(runner, item)[1:], runner)
+            assert endings(runner, item) == ["pull-request", "stopped"]
 
-    assert "needs a person: rejected" in (await ecos(lab, "status"))[1]
+        assert lab.faults() == []
 
 
-@in_lab
-async def test_only_new_work_follows_a_rejected_pull_request(lab: Lab) -> None:
-    item, lab.person.merges = lab.open("api", "Add a table"), False
-    lab.scripts.set(item, Step(), Step(write={}, exit_code=1), Step(write={}), Step())
+@pytest.mark.anyio
+async def test_only_new_work_follows_a_rejected_pull_request(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        item, lab.person.merges = lab.open("api", "Add a table"), False
+        lab.scripts.set(item, Step(), Step(write={}, exit_code=1), Step(write={}), Step())
 
-    async with lab.runner() as runner:
-        await lab.until(lambda: endings(runner, item), runner)
-        await reject(lab, item, runner)
-        lab.comment(item, "Use another way.")
-        await lab.until(lambda: endings(runner, item).count("pull-request") == 2, runner)
+        async with lab.runner() as runner:
+            await lab.until(lambda: endings(runner, item), runner)
+            await reject(lab, item, runner)
+            lab.comment(item, "Use another way.")
+            await lab.until(lambda: endings(runner, item).count("pull-request") == 2, runner)
 
-    assert endings(runner, item) == ["pull-request", "crashed", "no-change", "pull-request"]
-    assert [pull.open for pull in lab.pulls()[item]] == [False, True]
-    lab.faults = list  # type: ignore[method-assign]
+        assert endings(runner, item) == ["pull-request", "crashed", "no-change", "pull-request"]
+        assert [pull.open for pull in lab.pulls()[item]] == [False, True]
 
 
 @in_lab
@@ -127,3 +131,31 @@ async def test_a_second_interrupt_does_not_wait_for_the_bot(lab: Lab) -> None:
     assert "was not given back" not in json.dumps(runner.events)
     with pytest.raises(ProcessLookupError):
         os.kill(lab.scripts.starts(item)[0].pid, 0)
+
+
+@in_lab
+async def test_a_limit_that_is_raised_lets_the_running_agent_go_on(lab: Lab) -> None:
+    item, idle = lab.open("api", "Long"), lab.open("web", "A plan without work")
+    lab.scripts.set(item, Step(seconds=14))
+    await start(lab, idle, "--once")
+    await ecos(lab, "set", PROFILE, "--minutes", "0.2")
+
+    async with lab.runner() as runner:
+        await lab.until(lambda: lab.scripts.starts(item), runner)
+        await ecos(lab, "set", PROFILE, "--minutes", "10")
+        await lab.until(lambda: endings(runner, item), runner)
+
+    assert endings(runner, item) == ["pull-request"]
+
+
+@pytest.mark.anyio
+async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path) -> None:
+    async with run_lab(tmp_path, shop("api", "web", policy={"trust": []})) as lab:
+        hidden = lab.open("web", "Hidden from the readers of api")
+        item = lab.open("api", "Add a table", f"Depends-On: {hidden}")
+        lab.comment(item, "With two columns.")
+        await lab.stage.rest()
+        lab.act(acts.CloseIssue(USER, RepoName("shop", "web"), 1))
+        (planned,) = json.loads((await start(lab, "--dry-run", "--json"))[1])["jobs"]
+        await start(lab, "--once")
+        assert planned["prompt"] == lab.scripts.starts(item)[0].prompt

@@ -22,17 +22,15 @@ from bot.config.settings import read_settings
 from bot.config.user_token import refuse_redirect, user_auth
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
-from bot.features.claims.operations import CONTEXT
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, LIST, PREVIEW
-from bot.features.claims.tools.arguments import Context
 from bot.github.client import GithubkitClient
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles
-from bot.runner.attempt import CONTEXT_SIZE
 from bot.runner.connection import Connection
 from bot.runner.git.workspace import Workspaces
 from bot.runner.parts import Parts
+from bot.runner.prompt import Entry
 from bot.runner.pulls import Pulls
 from bot.runner.slots import Runner
 from bot.system.signals import on_stop_signal
@@ -213,17 +211,16 @@ async def _until_stopped(runner: Runner) -> bool:
 async def _preview(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
     async with _parts(environment, options, profile) as parts:
         found = await parts.bot.call(PREVIEW, _request(options, profile, "dry-run"))
-        jobs = [await _planned(parts, job) for job in found.jobs]
+        jobs = [await _planned(parts, *one) for one in zip(found.jobs, found.contexts, strict=True)]
         lines = [line for job in jobs for line in _lines(job)]
         show_result({"jobs": jobs, "message": found.message}, filter(None, (*lines, found.message)))
         parts.check()
     return FINE
 
 
-async def _planned(parts: Parts, job: runs.Job) -> dict[str, Any]:
+async def _planned(parts: Parts, job: runs.Job, context: Entry) -> dict[str, Any]:
     workspace = await parts.workspace(job)
     launch, profile = parts.launch(job, workspace), parts.profile
-    context = await parts.bot.call(CONTEXT, Context(job.item, CONTEXT_SIZE))
     return {
         "item": job.item,
         "title": job.title,

@@ -58,7 +58,7 @@ class Progress:
     """Kept up to date while an agent runs.
 
     ``seconds`` since its start; ``alive``: those up to its last sign of life. ``dollars``: ``None`` until it reports a
-    cost. ``line``: its last output.
+    cost. ``line``: its last output. It is stopped at ``most_seconds`` or ``most_dollars``, which the caller may change.
     """
 
     on_start: Callable[[], object] = lambda: None
@@ -66,6 +66,8 @@ class Progress:
     alive: float = 0
     dollars: float | None = None
     line: str = ""
+    most_seconds: float | None = None
+    most_dollars: float | None = None
 
 
 async def run_agent(job: Job, prompt: str, progress: Progress) -> Ending:
@@ -84,8 +86,8 @@ async def run_agent(job: Job, prompt: str, progress: Progress) -> Ending:
     profile = job.profile
     reader = (Updates if profile.acp else READERS[profile.output])(job.files)
     run = _Run(job, "the agent", job.command(), reader, progress)
-    run.silence, run.dollars = profile.silence, job.dollars
-    run.timeout = None if job.minutes is None else 60 * job.minutes
+    run.silence, progress.most_dollars = profile.silence, job.dollars
+    progress.most_seconds = None if job.minutes is None else 60 * job.minutes
     if profile.acp:
         run.session = await asyncio.to_thread(_session, run.process.write)
         return await run.run(lambda: run.turn(data.decode()))
@@ -113,11 +115,11 @@ async def _run_all(job: Job, name: str, commands: tuple[Command, ...]) -> Ending
     for command in commands:
         await end_leftovers(job)
         _make_folders(job)
+        progress = Progress(most_seconds=job.profile.timeout)
         try:
-            run = _Run(job, name, job.wrapped(command), None, Progress())
+            run = _Run(job, name, job.wrapped(command), None, progress)
         except NotInWorkspace as missing:
             return Ending("crashed", f"{name} cannot start: {missing}", str(missing))
-        run.timeout = job.profile.timeout
         if (ending := await run.run(run.exit)).kind != "exited":
             break
     return ending
@@ -134,8 +136,9 @@ async def end_leftovers(job: Job) -> None:
 async def _clean_up(job: Job) -> None:
     """A container is no child of the program that started it. The command fails if that has ended by itself."""
     if job.profile.cleanup:
-        run = _Run(job, "the clean-up command", job.filled(job.profile.cleanup), None, Progress())
-        run.timeout, run.is_cleanup = _CLEANUP, True
+        progress = Progress(most_seconds=_CLEANUP)
+        run = _Run(job, "the clean-up command", job.filled(job.profile.cleanup), None, progress)
+        run.is_cleanup = True
         await run.run(run.exit)
 
 
@@ -161,8 +164,6 @@ class _Run:
     """One program. Only an agent has a ``reader``."""
 
     silence: float | None = None
-    timeout: float | None = None
-    dollars: float | None = None
     session: "Session | None" = None
     is_cleanup = False
 
@@ -244,10 +245,10 @@ class _Run:
                     return reported, _REPORTED[reported]
                 if self.silence and silent >= self.silence:
                     return "silent", f"was silent for {_time(self.silence)}"
-                if self.timeout is not None and progress.seconds >= self.timeout:
-                    return "limit", f"was stopped after {_time(self.timeout)}"
+                if progress.most_seconds is not None and progress.seconds >= progress.most_seconds:
+                    return "limit", f"was stopped after {_time(progress.most_seconds)}"
                 spent = None if reported else progress.dollars
-                if self.dollars is not None and spent and spent >= self.dollars:
+                if progress.most_dollars is not None and spent and spent >= progress.most_dollars:
                     return "limit", f"was stopped after it had spent ${spent:.2f}"
         finally:
             await _finish(cancel(work))

@@ -17,8 +17,10 @@ from bot.system.places import SYSTEM_VARIABLES
 
 _VARIABLES = ("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP", "TMP", "TZ")
 _VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
-_REDIRECTS = (".git", "commondir", "config.worktree", "shallow")
-_REDIRECTS += ("info/grafts", "info/sparse-checkout")
+_REDIRECTS = (
+    *(".git", "commondir", "config.worktree", "shallow"),
+    *("info/grafts", "info/sparse-checkout"),
+)
 _UNFINISHED = (
     "MERGE_HEAD",
     "MERGE_MSG",

@@ -4,10 +4,12 @@ from typing import Annotated, Literal
 
 from msgspec import Meta, Struct
 
-from bot.api.arguments import LONGEST_WAIT, Arguments, Item
+from bot.api.arguments import LONGEST_WAIT, Arguments, Item, JsonObject
 from bot.record.clients import Ending
 
 MOST_SLOTS = 50
+CONTEXT_SIZE = 40_000
+"""Characters of context in a prompt."""
 
 Name = Annotated[str, Meta(max_length=40)]
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
@@ -107,10 +109,14 @@ class NextResult(Struct, frozen=True, kw_only=True):
 
 
 class Preview(Struct, frozen=True):
-    """What would start, one job for each slot. ``message``: why there are no more."""
+    """What would start, one job for each slot. ``message``: why there are no more.
+
+    ``contexts``: that of each job, as its agent would get it.
+    """
 
     jobs: tuple[Job, ...]
     message: str = ""
+    contexts: tuple[JsonObject, ...] = ()
 
 
 class Beat(Arguments, frozen=True):

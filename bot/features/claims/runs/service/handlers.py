@@ -18,7 +18,8 @@ from bot.features.claims.runs.service import listing
 from bot.features.claims.runs.service.pulls import branch_of
 from bot.features.claims.runs.service.starting import Starter, question_for
 from bot.features.claims.runs.service.units import cost_of, left, settings_of
-from bot.features.claims.tools.backlog import Backlog
+from bot.features.claims.tools.arguments import Context
+from bot.features.claims.tools.service import ClaimTools
 from bot.frozen import replace
 from bot.messaging.tokens import OPERATOR, Grants
 from bot.record.clients import NOT_STARTED, Ending, Grant
@@ -27,6 +28,7 @@ from bot.state.feature_tables.agents import agent_named
 from bot.state.feature_tables.attempts import DOLLAR, Booking, Need, Pause, booking_of, need_of
 from bot.state.feature_tables.claims import Holder, deciding_pull
 from bot.state.feature_tables.holds import QUESTIONS
+from bot.state.visibility import may_know
 from bot.vocabulary import Index, IssueId
 from bot.work.status import Status, is_workable
 
@@ -35,8 +37,9 @@ COST_STEPS = 20
 
 
 class RunService:
-    def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
-        self._calls, self._starter = calls, Starter(calls, backlog, tokens)
+    def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants) -> None:
+        self._calls, self._starter = calls, Starter(calls, tools.backlog, tokens)
+        self._context = tools.context
         self.folded, self.listing = self._starter.conflicts.folded, listing.listing
         self._own_pulls = deque[IssueId](maxlen=1_000)
 
@@ -52,9 +55,15 @@ class RunService:
 
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
         if caller.grant == OPERATOR and agent_named(asked.profile, caller.state) is None:
-            enrolled = replace_fields(caller, holder=Holder(_name(asked.profile)))
-            return await self._starter.preview(enrolled, asked)
-        return await self._starter.preview(await _agent(caller, asked.profile), asked)
+            caller = replace_fields(caller, holder=Holder(_name(asked.profile)))
+        else:
+            caller = await _agent(caller, asked.profile)
+        found = await self._starter.preview(caller, asked)
+        contexts = [
+            {**await self._context(_child(caller, job), Context(job.item, types.CONTEXT_SIZE))}
+            for job in found.jobs
+        ]
+        return types.Preview(found.jobs, found.message, tuple(contexts))
 
     async def beat(self, caller: Caller, asked: types.Beat) -> types.BeatResult:
         caller, token = await _agent(caller, asked.profile), Index(asked.token)
@@ -160,6 +169,14 @@ async def _agent(caller: Caller, profile: str, slot: str = "") -> Caller:
     """The terminal acts as the profile's agent, so that the rules for agents bind it."""
     name = _known(caller, profile) if caller.grant == OPERATOR else caller.grant.name
     return await caller_of(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
+
+
+def _child(caller: Caller, job: types.Job) -> Caller:
+    """As with the token for the job's issue. The agent need not be registered yet."""
+    item, state = caller.item(job.item), caller.state
+    sees = frozenset(repo for repo in caller.sees if may_know(state, repo, item.repo))
+    grant = Grant(caller.holder.agent, agent=True, only=item)
+    return replace_fields(caller, grant=grant, sees=sees, works=caller.works & sees)
 
 
 def _is_news(old: Booking, new: Booking) -> bool:
