@@ -4,11 +4,13 @@ import json
 import subprocess
 import sys
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from bot.cli.main import main
+from bot.runner.agents.log import Log
 from bot.runner.folder import Folder
 
 Run = Callable[..., tuple[int, str]]
@@ -87,6 +89,22 @@ def test_logs_are_found_by_any_name_of_the_issue(run: Run, tmp_path: Path) -> No
         assert run("logs", name) == (0, "older\nof acme/Api#12\n")
     assert run("logs", "112", "--json") == (0, '"of acme/api#112"\n')
     assert run("logs", "12") == (1, "12 may be acme/api#12 or acme/my-api#12: name one\n")
+
+
+@pytest.mark.long
+def test_logs_can_be_followed(tmp_path: Path) -> None:
+    folder = Folder(tmp_path)
+    with folder.named("mine"), closing(Log(folder.issue("acme/api#1").log)) as log:
+        log.add("first")
+        command = [sys.executable, "-m", "bot", "run", "logs", "1", "-f", "--folder", str(tmp_path)]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, encoding="utf-8") as process:
+            try:
+                assert process.stdout
+                assert process.stdout.readline() == "first\n"
+                log.add("second")
+                assert process.stdout.readline() == "second\n"
+            finally:
+                process.kill()
 
 
 def test_runners_have_different_names_and_get_them_again(tmp_path: Path) -> None:

@@ -20,7 +20,7 @@ from bot.vocabulary import RepoName
 from tests.runner.test_attempts import ecos, endings, in_lab, start, written
 
 pytestmark = pytest.mark.long
-posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals")
+posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals and symbolic links")
 CLOSE = acts.CloseIssue(USER, RepoName("shop", "api"), 2)
 
 
@@ -86,6 +86,7 @@ async def test_only_new_work_follows_a_rejected_pull_request(tmp_path: Path) -> 
         assert [pull.open for pull in lab.pulls()[item]] == [False, True]
 
 
+@posix
 @in_lab
 async def test_an_agent_is_stopped_before_a_silent_bot_lets_its_claim_expire(lab: Lab) -> None:
     item, lasting = lab.open("api", "Long"), 30
@@ -96,18 +97,17 @@ async def test_an_agent_is_stopped_before_a_silent_bot_lets_its_claim_expire(lab
         "runpy.run_module('bot', run_name='__main__')"
     )
     where = ("--profiles", profiles, "--folder", lab.folder / "runner", "--agent", PROFILE)
-    runner = await ChildProcess(
-        (sys.executable, "-c", code, "run", *where), lab.environment()
-    ).start()
+    (way := lab.folder / "way-to-the-bot").symlink_to(lab.folder)
+    environment = lab.environment() | {"ECOS_DATA_DIR": str(way)}
+    runner = await ChildProcess((sys.executable, "-c", code, "run", *where), environment).start()
     try:
         await lab.until(lambda: written(lab, "issue-1.txt"))
-        lab.stage.bot.kill()
+        way.unlink()
         # The bot may have stored no beat for a fifth of the time.
         expires, running = time.monotonic() + 0.8 * lasting, "runner/issues/*/running"
         while [*lab.folder.glob(running)]:
             assert time.monotonic() < expires
             await asyncio.sleep(0.1)
-        await lab.stage.bot.mind()
     finally:
         await runner.stop()
 
@@ -159,3 +159,19 @@ async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path) -> N
         (planned,) = json.loads((await start(lab, "--dry-run", "--json"))[1])["jobs"]
         await start(lab, "--once")
         assert planned["prompt"] == lab.scripts.starts(item)[0].prompt
+
+
+@in_lab
+async def test_an_agent_whose_cost_is_lost_is_not_resumed_under_a_dollar_limit(lab: Lab) -> None:
+    item = lab.open("api", "Long")
+    lab.scripts.set(item, Step(seconds=600), Step())
+    lab.profiles[PROFILE]["limits"] = {"dollars": 2}
+
+    async with lab.runner() as killed:
+        await lab.until(lambda: written(lab, "issue-1.txt"), killed)
+        await killed.process.stop(0)
+    _, said = await start(lab, "--once")
+
+    assert "the cost is not known. It waits for a person" in said
+    assert "$2.00" in (await ecos(lab, "status"))[1]
+    assert len(lab.scripts.starts(item)) == 1
