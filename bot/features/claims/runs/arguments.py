@@ -71,7 +71,7 @@ class Job(Struct, frozen=True, kw_only=True):
 
     ``token``: the claim's. ``issue_token``: the agent's ``ECOS_TOKEN``. ``resumed``: the slot had it already, and used
     ``seconds`` and ``dollars``; go on counting from these. ``dollars`` is ``None`` if an agent ran and no cost was
-    stored. ``previous``: how the attempt before it ended.
+    stored.
     """
 
     item: str
@@ -89,7 +89,6 @@ class Job(Struct, frozen=True, kw_only=True):
     dollars: float | None = 0
     seconds_left: float | None = None
     dollars_left: float | None = None
-    previous: Ending | None = None
     pull_request: int | None = None
     branch: str | None = None
     needs_repair: tuple[str, ...] = ()

@@ -59,7 +59,7 @@ def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -
     harness.says("anna", harness.issue, "Use the cache")
 
     job = harness.job()
-    assert (job.attempt, job.previous) == (4, Ending.TESTS_FAILED)
+    assert job.attempt == 4
     assert not harness.end(job, Ending.NO_CHANGE).asked
 
 

@@ -238,7 +238,7 @@ class Starter:
 def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | None:
     if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
         return None
-    *earlier, attempt = run.attempts
+    attempt = run.attempts[-1]
     return replace_struct(
         job,
         attempt=attempt.number,
@@ -248,6 +248,5 @@ def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | No
         dollars=None if booking.time and booking.cost is None else (booking.cost or 0) / DOLLAR,
         seconds_left=left(booking.most_time, booking.time, 1000),
         dollars_left=left(booking.most_cost, booking.cost, DOLLAR),
-        previous=earlier[-1].ending if earlier else None,
         needs_repair=attempt.repairs,
     )
