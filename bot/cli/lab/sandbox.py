@@ -9,6 +9,7 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -22,6 +23,7 @@ from bot.config.folder import key_in, ledger_in, local_group_in
 from bot.config.values import http_address, key_file
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.demo.dashboard import port_beside
+from bot.lab.runs.git_server import serve_git
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.model.records import Repository, User
 from bot.lab.sandbox.model.rights import role_of
@@ -48,6 +50,7 @@ class Options:
     webhook: str | None
     secret: str | None
     app: bool = True
+    git: bool = False
 
     @property
     def dashboard(self) -> int:
@@ -66,14 +69,15 @@ class Options:
 @click.option("--webhook", metavar="URL", help="Send webhooks there.")
 @click.option("--secret-file", metavar="FILE", help="Sign them with the secret in this file.")
 @click.option("--no-app", is_flag=True, help="Install no App, to try `ecos init` with a token.")
-def sandbox_command(story: str, data: str, **given: Any) -> None:
+@click.option("--git", is_flag=True, help="Serve git repositories, to try `ecos run`.")
+def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
     """Run a simulated GitHub, to try other tools or ecos with.
 
     It has the accounts and repositories of a story, an App, and tokens of people with different rights. What is
     written to it is lost when it ends.
     """
     options = Options(
-        given["port"], Path(data), given["webhook"], given["secret_file"], not given["no_app"]
+        given["port"], Path(data), given["webhook"], given["secret_file"], not given["no_app"], git
     )
     if options.webhook is not None:
         http_address("--webhook", options.webhook, "http://127.0.0.1:8000/webhooks")
@@ -98,6 +102,8 @@ async def _serve(story: Story, options: Options) -> None:
             raise Misconfigured(
                 f"--port: cannot listen on port {options.port} ({reason}): name another port"
             ) from None
+        if options.git:
+            serve_git(box, Path(stack.enter_context(TemporaryDirectory(prefix="ecos-git-"))))
         policy = None if story.policy is None else story.policy.node
         files.write_settings(
             options.data, box.world.store, options.dashboard, policy, options.webhook

@@ -68,6 +68,17 @@ def test_the_command_that_it_prints_lists_the_issues(tmp_path: Path) -> None:
     assert '"title":"Multi-agent orchestration theory"' in ended.stdout, ended.stderr
 
 
+@pytest.mark.long
+def test_with_git_a_repository_can_be_cloned(tmp_path: Path) -> None:
+    with sandbox(tmp_path / "data", "--git") as (told, _):
+        token = (tmp_path / "data/marie.token").read_text()
+        address = told.split()[1].removesuffix("/api").replace("//", f"//marie:{token}@")
+        options = ("-c", "http.proxy=", "-c", "credential.helper=")
+        ended = run("git", *options, "clone", f"{address}/gerivdb/WAZAA.git", str(tmp_path / "it"))
+    assert ended.returncode == 0, ended.stderr
+    assert (tmp_path / "it/README.md").read_text() == "# WAZAA\n"
+
+
 def test_it_says_which_webhook_was_not_accepted(tmp_path: Path) -> None:
     nobody = "http://127.0.0.1:1/webhooks"
     with sandbox(tmp_path, "--webhook", nobody) as (told, process):
