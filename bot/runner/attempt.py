@@ -17,6 +17,7 @@ from bot.features.claims.runs.operations import BEAT, END
 from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.log import Log
 from bot.runner.description import body_of, title_of
 from bot.runner.folder import Saved, Stage
 from bot.runner.git.workspace import ForeignCommits, NeedsPerson, Workspace
@@ -209,6 +210,9 @@ class Attempt:
             return Result(_FAULTS[self._stage], str(error))
 
     def _remember(self, result: Result) -> None:
+        if result.ending in MACHINE_FAULTS:
+            with suppress(OSError), closing(Log(self._files.log)) as log:
+                log.add(result.detail)
         held_up = result.ending in MACHINE_FAULTS and self._stage in ("judge", "push")
         if result.ending in NOT_STARTED | INTERRUPTIONS and not held_up:
             return

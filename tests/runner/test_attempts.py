@@ -203,6 +203,7 @@ async def test_a_rejected_push_keeps_the_work_and_needs_no_second_agent(lab: Lab
     assert (code, lab.pulls()) == (1, {})
     assert "not today" in said
     assert "The work is kept in" in said
+    assert "not today" in (await ecos(lab, "logs", item, "--folder", str(lab.folder / "runner")))[1]
 
     hook.unlink()
     await ecos(lab, "resume", PROFILE)
