@@ -37,8 +37,9 @@ from bot.system.signals import on_stop_signal
 from bot.system.terminal import join
 
 NO_SANDBOX = (
-    "Warning: a worktree is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
-    "credentials. To prevent that, wrap the profile in a container or bubblewrap: see docs/profiles.md."
+    "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
+    "credentials. To prevent that, wrap the profile in a container or bubblewrap:\n"
+    "https://github.com/gerivdb/ecos/blob/main/docs/profiles.md#wrap-the-agent"
 )
 STOPPING = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
 GITHUB_TIMEOUT = 30.0
@@ -110,6 +111,9 @@ def run_command(context: click.Context, /, **given: Any) -> int | None:
 
 @pass_settings
 def _start(environment: Mapping[str, str], options: Options) -> int:
+    if options.plan and options.plan.isalpha():
+        commands = ", ".join(sorted(str(command.name) for command in SUBCOMMANDS))
+        raise click.UsageError(f"{options.plan!r} is neither an issue nor a command: {commands}")
     if options.agent is None:
         names = ", ".join(sorted(load_profiles(options.profiles, environment)))
         raise click.UsageError(f"Name a profile with --agent: {names}")

@@ -85,7 +85,8 @@ def status_command(environment: Mapping[str, str]) -> None:
 
 def _profile(row: runs.ProfileRow) -> Iterator[str]:
     until = f" until {minute(row.paused_until)}" if row.paused_until else ""
-    state = f"paused{until} ({row.paused})" if row.paused else f"{row.running} running"
+    cause = "" if row.paused == "paused" else f" ({row.paused})"
+    state = f"paused{until}{cause}" if row.paused else f"{row.running} running"
     limits = (
         f"{name.replace('_', '-')} {value:g}"
         for name, value in to_plain(row.limits).items()
@@ -114,8 +115,10 @@ def _change(environment: Mapping[str, str], **change: Any) -> None:
 
 def _limit_option(name: str) -> click.Option:
     amount = name.endswith(("minutes", "dollars"))
-    most = runs.MOST_SLOTS if name == "slots" else None
-    kind = click.FloatRange(0) if amount else click.IntRange(0, most)
+    most = runs.MOST_SLOTS if name == "slots" else 1_000_000
+    per_issue = name in ("attempts", "minutes", "dollars")
+    least = 0.001 if per_issue else 0
+    kind = click.FloatRange(least, most) if amount else click.IntRange(int(per_issue), most)
     return click.Option([f"--{name.replace('_', '-')}"], type=kind, metavar="N", help=_LIMITS[name])
 
 

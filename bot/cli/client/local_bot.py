@@ -41,7 +41,9 @@ def _advice(folder: Path) -> str:
             if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not settings_in(folder).exists():
                 return "a scan only reads. Edit the issue on GitHub and scan again, or set up a bot with `ecos init`"
         return "start it with `ecos serve`"
-    return f"start it with `ecos serve`. Without an App, {FIRST_STEPS}"
+    return (
+        f"start it with `ecos serve`, or set one up with `ecos init`. Without a bot, {FIRST_STEPS}"
+    )
 
 
 def _read(path: Path, folder: Path) -> str:

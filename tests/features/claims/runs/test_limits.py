@@ -113,7 +113,7 @@ def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None
     for minutes in (1, 2, 4, 8):
         assert not harness.end(harness.job(), Ending.CLONE_FAILED).asked
         harness.wait(minutes * MINUTE - 5_000)
-        assert "this machine just failed" in harness.next().message
+        assert f"just failed (`ecos run resume {PROFILE}`" in harness.next().message
         harness.wait(5_000)
     harness.end(harness.job(), Ending.NO_PROGRAM)
     assert harness.next().reason == "backoff"

@@ -196,7 +196,7 @@ def test_the_label_of_the_policy_and_the_skills_of_the_profile_count() -> None:
     rules = AgentRules(label="agent-ready", obey_roster=True)
     harness = RunHarness(3, policy=replace(policy(), agent_rules=rules))
     harness.staff(ProfileChange(PROFILE, ("rust", "go")))  # with a capacity of 1
-    assert "3 without the label" in harness.next().message
+    assert "3 without the label agent-ready." in harness.next().message
     for issue in harness.issues:
         harness.does(acts.AddLabel, "anna", issue, "agent-ready")
     harness.does(acts.AddLabel, "anna", harness.issue, "skill:rust")

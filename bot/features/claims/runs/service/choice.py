@@ -21,14 +21,14 @@ from bot.work.order import Selection
 
 ADVICE = {
     "unvouched": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
-    "no-label": "without the label that the policy asks for",
+    "no-label": "without the label {label}",
     "unapproved": "filed by an agent (`/ecos approve-text` vouches for one)",
     "unreadable": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
     "no-skill": "in need of other skills",
     "stopped": "stopped (`/ecos release` ends that)",
     "elsewhere": "with a pull request in another repository",
     "running": "still running",
-    Obstacle.BACKOFF: "in a repository where this machine just failed (`ecos run resume PROFILE` tries now)",
+    Obstacle.BACKOFF: "in a repository where this machine just failed (`ecos run resume {profile}` tries now)",
     Obstacle.SLOTS_PER_REPOSITORY: "at the limit slots_per_repository",
     Obstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
 }
@@ -103,7 +103,8 @@ class Choice:
         items = (*self._repairs, *(rank.item for rank in found.ready))
         reasons = Counter(ADVICE.get(barrier(item) or self.why_not(item) or "") for item in items)
         counts = found.counts()
-        parts = [f"{count} {advice}" for advice, count in reasons.items() if advice]
+        names = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
+        parts = [f"{count} {text.format_map(names)}" for text, count in reasons.items() if text]
         parts += [
             f"{counts[key]} {words}"
             for key, words in (
@@ -113,7 +114,8 @@ class Choice:
             )
             if counts.get(key)
         ]
-        return "nothing-ready", f"Nothing can start: {', '.join(parts) or 'no issue is open'}."
+        empty = "the plan has no open work" if self.plan else "no issue is open"
+        return "nothing-ready", f"Nothing can start: {', '.join(parts) or empty}."
 
 
 def _closed(budget: Budget) -> int:
