@@ -109,8 +109,12 @@ class Folder:
                 yield name
             return
 
-    def is_first_use(self, profile: str) -> bool:
-        return not (self.root / "runners" / f"{profile}-1").exists()
+    def note_warning(self, profile: str) -> bool:
+        """Records that the user is warned of a profile without a wrapper. True the first time."""
+        path = self.root / "runners" / f"{profile}.warned"
+        first = not path.exists()
+        path.touch()
+        return first
 
     def logged(self) -> list[str]:
         """The issues that have a log."""

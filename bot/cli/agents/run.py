@@ -174,13 +174,13 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
             await parts.bot.call(ENROLL, runs.Enroll(profile.name))
         with ExitStack() as stack:
             try:
-                first = parts.folder.is_first_use(profile.name)
                 name = stack.enter_context(parts.folder.named(profile.name))
+                warn = not profile.wrapped and parts.folder.note_warning(profile.name)
             except OSError as error:
                 raise Misconfigured(
                     f"{parts.folder.root} cannot be used ({error.strerror or error}): name another with --folder"
                 ) from None
-            if first and not profile.wrapped:
+            if warn:
                 show(NO_SANDBOX.format(name=profile.name), err=True)
             runner = Runner(parts, _request(options, profile, name), once=options.once)
             async with screen(runner):

@@ -95,7 +95,14 @@ class Clone:
         self._unlock("*.lock", "refs/remotes/**/*.lock", "refs/tags/**/*.lock")
         specs = (f"+refs/heads/{name}:{ORIGIN}{name}" for name in wanted)
         options = ("--quiet", "--prune", "--no-write-fetch-head")
-        await self._online(git, remote)("fetch", *options, "--", remote.clone_url, *specs)
+        try:
+            await self._online(git, remote)("fetch", *options, "--", remote.clone_url, *specs)
+        except GitFailed as failure:
+            if "couldn't find remote ref" not in str(failure):
+                raise
+            raise GitFailed(
+                f"its repository has no branch {remote.default_branch}: push a first commit"
+            ) from None
         listed = await self._here(git)("for-each-ref", "--format=%(refname) %(objectname)")
         return dict(line.split(" ") for line in listed.split("\n") if line)
 

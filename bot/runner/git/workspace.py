@@ -227,6 +227,7 @@ class Workspace:
         record.pushed = theirs or record.pushed  # what a person has deleted is no new work
         branches = (self.branch, *more) if theirs else more
         commit, conflicts = await tree.merge(*(ORIGIN + branch for branch in branches))
+        record.set_up &= commit == record.commit  # dependencies may have changed
         await self._keep(git, commit)
         return conflicts
 

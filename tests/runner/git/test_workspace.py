@@ -317,3 +317,18 @@ async def test_no_work_is_lost_when_the_runner_is_killed(origin: Origin) -> None
     assert written
     assert written <= files
     assert not files & {"litter", "a.txt", CI}
+
+
+@long
+async def test_the_set_up_is_due_again_after_a_merge(origin: Origin) -> None:
+    await (await origin.prepared()).set_up_done()
+    assert not (await origin.prepared()).needs_setup
+    origin.push("main", {"requirements.txt": "a-new-library\n"})
+    assert (await origin.prepared()).needs_setup
+
+
+@long
+async def test_an_empty_repository_says_what_to_do(origin: Origin) -> None:
+    git(origin.bare, "update-ref", "-d", "refs/heads/main")
+    with pytest.raises(Outage, match="has no branch main: push a first commit"):
+        await origin.prepared()
