@@ -96,7 +96,7 @@ class Booking:
     """A running attempt. ``time`` and ``cost``: as last reported, and ``most_time`` and ``most_cost`` its allowance.
 
     ``digest``: the SHA-256 of its agent's token. ``seen``: its last beat in the log. ``declared``: the limits of
-    the profile's file on its machine.
+    the profile's file on its machine. ``earlier_cost``: the largest ``most_cost`` at an earlier beat.
     """
 
     item: IssueId
@@ -112,6 +112,12 @@ class Booking:
     most_cost: int | None = None
     turn: bool = False
     declared: Settings = ()
+    earlier_cost: int | None = None
+
+    @property
+    def largest_allowance(self) -> int | None:
+        """What an agent that reports no cost may have spent. A lowered limit does not reach it."""
+        return larger(self.most_cost, self.earlier_cost)
 
     @property
     def use(self) -> Use:
@@ -165,6 +171,15 @@ def _moved(account: Account, item: IssueId, to: IssueId) -> Account:
 AGENT_RUNS = FeatureTable("agent_runs", IssueId, Run, carried=unless_newer)
 ACCOUNTS = FeatureTable("accounts", str, Account, item=lambda *_: ALL_PROFILES, moved=_moved)
 """By profile, which is an agent's name."""
+
+
+def larger(cost: int | None, other: int | None) -> int | None:
+    return max((known for known in (cost, other) if known is not None), default=None)
+
+
+def attempt_in(run: Run | None, profile: str, token: Index) -> Attempt | None:
+    attempts = run.attempts if run else ()
+    return next((one for one in attempts if (one.profile, one.token) == (profile, token)), None)
 
 
 def need_of(item: IssueId, state: State) -> Need | None:

@@ -19,6 +19,7 @@ from bot.state.feature_tables.attempts import (
     Settings,
     Use,
     account_of,
+    attempt_in,
     booking_of,
     used_today,
 )
@@ -125,6 +126,16 @@ class AttemptEnded(Fact):
     pull: IssueId | None = None
 
 
+@kind("attempt-charged")
+class AttemptCharged(Fact):
+    """The whole cost of an attempt, which its runner reported after the attempt had ended."""
+
+    item: IssueId
+    profile: str
+    token: Index
+    cost: int
+
+
 @kind("run-held")
 class RunHeld(Fact):
     item: IssueId
@@ -205,6 +216,30 @@ def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
     return replace(run, attempts=attempts, total=run.total + use, used=run.used + use, pull=pull)
 
 
+def _charge(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> None:
+    """More counts now. Less is given back only where the estimate is sure to count still."""
+    run = AGENT_RUNS.of(branch).get(fact.item)
+    if run is None or (old := attempt_in(run, fact.profile, fact.token)) is None:
+        return
+    change, new = (
+        Use(cost=fact.cost - (old.cost or 0)),
+        replace(old, cost=fact.cost, estimated=False),
+    )
+    counts = change.cost > 0 or old is run.attempts[-1] or run.used == run.total
+    run = replace(
+        run,
+        attempts=tuple(new if one is old else one for one in run.attempts),
+        total=run.total + change,
+        used=run.used + change if counts else run.used,
+    )
+    AGENT_RUNS.put(branch, fact.item, run, index)
+    account = account_of(fact.profile, branch)
+    day = max(account.day, now // DAY)
+    if change.cost > 0 or (old.ended or 0) // DAY == day:
+        account = replace(account, day=day, today=used_today(account, now) + change)
+        ACCOUNTS.put(branch, fact.profile, account, index)
+
+
 def _pause(account: Account, fact: AttemptEnded, now: Instant) -> Pause | None:
     """A person's pause stays theirs."""
     if fact.ending not in (Ending.SIGN_IN, Ending.QUOTA) or account.pause == Pause():
@@ -248,6 +283,7 @@ FOLDS = (
     Fold(AttemptBegun, _begin),
     Fold(AttemptReported, _report),
     Fold(AttemptEnded, _end),
+    Fold(AttemptCharged, _charge),
     Fold(RunHeld, _hold),
     Fold(LimitsChosen, _choose),
 )

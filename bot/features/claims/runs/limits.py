@@ -126,7 +126,7 @@ class Budget:
         others = [booking for booking in self.account.running if booking != own]
         if name == "minutes":
             return daily - today.time - sum(max(b.most_time or 0, b.time) for b in others)
-        return daily - today.cost - sum(max(b.most_cost or 0, b.cost or 0) for b in others)
+        return daily - today.cost - sum(map(_reserved_cost, others))
 
     def _reached(self, name: str, used: int) -> bool:
         return name in self.limits and used >= self.limits[name]
@@ -139,6 +139,12 @@ class Budget:
             (backoff.runner, backoff.repo) == (runner, repo) and self.now < backoff.until
             for backoff in self.account.backoffs
         )
+
+
+def _reserved_cost(booking: Booking) -> int:
+    if booking.cost is None:
+        return booking.largest_allowance or 0
+    return max(booking.most_cost or 0, booking.cost)
 
 
 def budget_of(profile: str, state: State, now: Instant, declared: Settings | None = None) -> Budget:

@@ -12,6 +12,7 @@ from bot.features.claims.repairs.tracking import maker_of
 from bot.features.claims.rules import act
 from bot.features.claims.runs.facts import (
     AttemptBegun,
+    AttemptCharged,
     AttemptEnded,
     AttemptReported,
     BeatCalled,
@@ -40,7 +41,9 @@ from bot.state.feature_tables.attempts import (
     Need,
     Pause,
     Run,
+    attempt_in,
     booking_of,
+    larger,
     need_of,
 )
 from bot.state.feature_tables.claims import CLAIMS, Claim, Holder, closers
@@ -132,14 +135,11 @@ def reported(call: BeatCalled, booking: Booking, state: State, now: Instant) -> 
         digest=call.digest or booking.digest,
         seen=now,
         time=max(call.time, booking.time),
-        cost=_larger(call.cost, booking.cost),
+        cost=larger(call.cost, booking.cost),
         most_time=most_time,
         most_cost=most_cost,
+        earlier_cost=booking.largest_allowance,
     )
-
-
-def _larger(cost: int | None, other: int | None) -> int | None:
-    return max((known for known in (cost, other) if known is not None), default=None)
 
 
 def _reported(call: BeatCalled, state: State, now: Instant) -> tuple[Fact, ...]:
@@ -159,14 +159,24 @@ def time_until_lost(booking: Booking, now: Instant) -> int:
 
 
 def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
-    time, cost = max(call.time, booking.time), _larger(call.cost, booking.cost)
+    time, cost = max(call.time, booking.time), larger(call.cost, booking.cost)
     refused = call.ending in (Ending.SIGN_IN, Ending.QUOTA)
-    estimated = cost is None and time > 0 and not refused and booking.most_cost is not None
-    cost = booking.most_cost if estimated else cost
+    estimated = cost is None and time > 0 and not refused and booking.largest_allowance is not None
+    cost = booking.largest_allowance if estimated else cost
     pull = call.pull if call.ending is Ending.PULL_REQUEST else None
     return AttemptEnded(
         booking.item, call.profile, call.token, call.ending, time, cost, estimated, pull
     )
+
+
+def charged_late(call: EndCalled, state: State) -> tuple[Fact, ...]:
+    """The cost of an attempt that has ended. It replaces an estimate, or a smaller report."""
+    attempt = attempt_in(AGENT_RUNS.of(state).get(call.item), call.profile, call.token)
+    if attempt is None or attempt.ending is None or call.cost is None:
+        return ()
+    if not attempt.estimated and larger(call.cost, attempt.cost) == attempt.cost:
+        return ()
+    return (AttemptCharged(call.item, call.profile, call.token, call.cost),)
 
 
 def need_after(ended: AttemptEnded, booking: Booking, state: State, now: Instant) -> Need | None:
@@ -183,7 +193,7 @@ def need_after(ended: AttemptEnded, booking: Booking, state: State, now: Instant
 def _ended(call: EndCalled, situation: Situation) -> Decision:
     state = situation.known
     if (booking := booking_of(call.profile, call.token, state)) is None:
-        return NOTHING
+        return Decision(charged_late(call, state))
     item, claim, ended = booking.item, claim_of(booking, state), charged(call, booking)
     if ended.pull is not None:
         return Decision(

@@ -54,6 +54,10 @@ SENTENCES = (
         lambda fact, log: f"the attempt at {log.item(fact.item)} ended: {fact.ending.value}",
     ),
     LogDescription(
+        facts.AttemptCharged,
+        lambda fact, log: f"the cost of an attempt at {log.item(fact.item)} came after its end",
+    ),
+    LogDescription(
         facts.RunHeld,
         lambda fact, log: f"runners leave {log.item(fact.item)} to a person: {fact.need.value}",
     ),

@@ -25,7 +25,16 @@ from bot.messaging.tokens import OPERATOR, Grants
 from bot.record.clients import NOT_STARTED, Ending, Grant
 from bot.record.policy import AGENT_NAME, Agent
 from bot.state.feature_tables.agents import agent_named
-from bot.state.feature_tables.attempts import DOLLAR, Booking, Need, Pause, booking_of, need_of
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    DOLLAR,
+    Booking,
+    Need,
+    Pause,
+    attempt_in,
+    booking_of,
+    need_of,
+)
 from bot.state.feature_tables.claims import Holder, deciding_pull
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.visibility import may_know
@@ -111,6 +120,7 @@ class RunService:
             raise UserMistake("nothing was done: give the number of the pull request")
         profile = caller.holder.agent
         if (booking := booking_of(profile, Index(asked.token), caller.state)) is None:
+            await self._charge_late(caller, asked)
             return types.EndResult("The attempt had ended already.")
         item = booking.item
         if ending not in (Ending.PULL_REQUEST, *NOT_STARTED):
@@ -137,6 +147,15 @@ class RunService:
         return types.EndResult(
             "It is in review." if ending is Ending.PULL_REQUEST else "It is given back."
         )
+
+    async def _charge_late(self, caller: Caller, asked: types.End) -> None:
+        """A runner that was taken to be gone may come back, as a laptop does after sleep."""
+        profile, token = caller.holder.agent, Index(asked.token)
+        runs = AGENT_RUNS.of(caller.state).items()
+        if item := next((item for item, run in runs if attempt_in(run, profile, token)), None):
+            call = EndCalled(item, profile, token, asked.ending, cost=cost_of(asked.dollars))
+            if rules.charged_late(call, caller.state):
+                await self._calls.decide(call)
 
     async def set(self, caller: Caller, asked: types.Set) -> types.ProfileRow:
         by_agent = caller.grant != OPERATOR

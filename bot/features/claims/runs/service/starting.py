@@ -33,9 +33,11 @@ from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.repo_settings import settings_for
 from bot.state.visibility import may_know
-from bot.vocabulary import Duration, Index, IssueId, Language
+from bot.vocabulary import Duration, Index, Instant, IssueId, Language
 
 MOST_DEPENDENCIES = 20
+UNSHOWN_PAUSE = Duration(30_000)
+"""A repair is passed over for so long after GitHub did not show its pull request."""
 
 
 def language_at(caller: Caller, item: IssueId) -> Language:
@@ -55,6 +57,8 @@ class Starter:
         self._calls, self._backlog, self._tokens = calls, backlog, tokens
         self.conflicts = Conflicts(calls)
         self._starting = Counter[str]()
+        self._unshown: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
+        """By profile and issue: until when its repair is passed over, and why."""
 
     def _choice(self, caller: Caller, asked: types.Next) -> Choice:
         return Choice(caller, asked, self._backlog)
@@ -94,10 +98,31 @@ class Starter:
         if self._may_start(caller, asked):
             reason, message = choice.why_nothing()
         busy = choice.budget.account.running or self._starting[profile]
-        unsure = reason == "nothing-ready" and self.conflicts.next_look(caller)
+        unsure = reason == "nothing-ready" and bool(self.conflicts.next_look(caller))
+        if reason == "nothing-ready" and (unshown := self._passed_over(caller)):
+            message = f"{message} {min(unshown.values())}, so its repair waits."
+            unsure = True
         return types.NextResult(
             slots=slots, reason=reason, message=message, more=bool(busy or unsure)
         )
+
+    def _passed_over(self, caller: Caller) -> dict[IssueId, str]:
+        now, own = caller.ports.now(), caller.holder.agent
+        self._unshown = {key: entry for key, entry in self._unshown.items() if now < entry[0]}
+        return {item: why for (name, item), (_, why) in self._unshown.items() if name == own}
+
+    async def _offered(
+        self, caller: Caller, item: IssueId, pull: IssueId | None
+    ) -> types.Job | None:
+        """``None`` for a repair that GitHub does not answer for, so that other work goes on."""
+        try:
+            return await self._described(caller, item, pull)
+        except Outage as outage:
+            if pull is None:
+                raise
+            until = Instant(caller.ports.now() + UNSHOWN_PAUSE)
+            self._unshown[caller.holder.agent, item] = until, str(outage)
+            return None
 
     def _booking(self, caller: Caller) -> Booking | None:
         running = account_of(caller.holder.agent, caller.state).running
@@ -129,7 +154,7 @@ class Starter:
         return None
 
     async def _start(self, caller: Caller, asked: types.Next) -> types.Job | None:
-        tried, profile = set[IssueId](), caller.holder.agent
+        tried, profile = {*self._passed_over(caller)}, caller.holder.agent
         if self._may_start(caller, asked):
             await self.conflicts.look(caller)
         while self._may_start(caller, asked) and (item := self._choice(caller, asked).best(tried)):
@@ -161,7 +186,9 @@ class Starter:
         if not await self._vouched(caller, item):
             return None
         pull, secret = repairable(caller, item), new_token()
-        job = await self._described(caller, item, pull)  # first, so that GitHub delays no token
+        job = await self._offered(caller, item, pull)  # first, so that GitHub delays no token
+        if job is None:
+            return None
         call, texts = self._call(caller, asked, item, pull)
         claiming = WorkCalled(item, Verb.CLAIM, caller.holder, pull=pull)
         if not started(call, caller.state, caller.ports.now()).facts or forbidden(
@@ -224,13 +251,15 @@ class Starter:
                 continue
             slot = replace_fields(caller, holder=replace(caller.holder, instance=f"({len(jobs)})"))
             pull = repairable(caller, item)
+            if (offered := await self._offered(caller, item, pull)) is None:
+                continue
             call, _ = self._call(slot, asked, item, pull)
             facts = started(call, state, now).facts if call.need is None else ()
             if facts:
                 for fact in facts:
                     fold(state, fact, Index(state.applied + 1 + len(jobs)), now)
                 booking = account_of(caller.holder.agent, state).running[-1]
-                job = _completed(state, await self._described(caller, item, pull), booking)
+                job = _completed(state, offered, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
 

@@ -1,0 +1,82 @@
+"""Costs stay right when a limit changes or a runner is late, and one pull request holds up no other work."""
+
+import pytest
+
+from bot.features.claims.runs.operations import PREVIEW
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Ending
+from bot.vocabulary import DAY
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
+
+pytestmark = pytest.mark.long
+
+
+def charged(harness: RunHarness) -> tuple[float, float]:
+    """To the issue, and to the day."""
+    listing = harness.listing()
+    return listing.runs[0].dollars, listing.profiles[0].dollars
+
+
+@pytest.mark.parametrize(("reported", "cost"), [(None, 8), (3, 3)])
+def test_an_agent_may_have_spent_what_it_was_allowed_before_the_limit_was_lowered(
+    reported: float | None, cost: float
+) -> None:
+    harness = RunHarness(2)
+    harness.limit(dollars=8, daily_dollars=9)
+    job = harness.job()
+    harness.limit(dollars=2)
+    assert harness.beat(job).dollars_left == 2
+    assert harness.job(2).dollars_left == 1
+
+    harness.end(job, Ending.CRASHED, dollars=reported)
+    assert charged(harness) == (cost, cost)
+
+
+@pytest.mark.parametrize(
+    ("before", "late", "cost"), [(1, 3, 3), (2, 1, 2), (None, 3, 3), (None, 5, 5), (None, None, 4)]
+)
+def test_a_cost_that_comes_after_the_attempt_was_given_up_counts_once(
+    before: float | None, late: float | None, cost: float
+) -> None:
+    harness = RunHarness()
+    harness.limit(dollars=4)
+    harness.beat(job := harness.job(), 10, before)
+    harness.wait(15 * MINUTE)
+    for _ in range(2):
+        harness.end(job, Ending.STOPPED, seconds=20, dollars=late)
+        assert charged(harness) == (cost, cost)
+
+    listing = harness.listing()
+    assert (listing.runs[0].ending, listing.profiles[0].attempts) == (Ending.VANISHED, 1)
+    again = harness.next().job
+    assert (again.dollars_left if again else 0) == max(0, 4 - cost)
+
+
+def test_a_late_cost_below_its_estimate_gives_nothing_back_to_another_day() -> None:
+    harness = RunHarness()
+    harness.limit(dollars=4)
+    harness.beat(job := harness.job(), 10)
+    harness.wait(DAY)
+    harness.end(job, Ending.STOPPED, dollars=1)
+    assert charged(harness) == (1, 0)
+
+
+def test_a_pull_request_that_github_does_not_show_holds_up_no_other_work() -> None:
+    harness = RunHarness(2)
+    harness.deliver(first := harness.job())
+    harness.act(acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER, "2 tests failed"))
+    harness.settle()
+    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", f"/pulls/{NUMBER}$", 10_000),))
+
+    preview = harness.run(harness.request(OPERATOR, harness.asking(), PREVIEW))
+    assert [job.item for job in preview.jobs] == [harness.job().item] != [first.item]
+    idle = harness.next(2)
+    assert (idle.job, idle.more) == (None, True)
+    assert f"GitHub does not show gerivdb/WAZAA#{NUMBER}" in idle.message
+
+    harness.world.faults = FaultPlan()
+    harness.settle()
+    assert harness.job(2).pull_request == NUMBER
