@@ -1,6 +1,7 @@
 """``ecos run``: starts the runner, or shows what it would start. ``run_control.py`` has its subcommands."""
 
 import asyncio
+import sys
 from collections.abc import AsyncIterator, Iterator, Mapping
 from contextlib import ExitStack, aclosing, asynccontextmanager
 from dataclasses import dataclass
@@ -202,7 +203,7 @@ async def _until_stopped(runner: Runner) -> bool:
         stopped = True
         runner.stop()
         if any(runner.attempts.values()):
-            show(STOPPING, err=True)
+            print(STOPPING, file=sys.stderr, flush=True)  # rich keeps only this above the table
 
     on_stop_signal(stop)
     await asyncio.wait([running])
