@@ -250,3 +250,12 @@ def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> Non
         ["Runner", *(figure.name for figure in RUNNER)],
         ["in", "all", "3", "2", "50.0%", "-", "$7.00", "3.00", "$7.00"],
     ]
+
+
+@long
+def test_a_cost_that_comes_late_is_in_the_figures() -> None:
+    harness = RunHarness()
+    harness.beat(job := harness.job(), 10, 1)
+    harness.wait(15 * MINUTE)
+    harness.end(job, Ending.STOPPED, dollars=3)
+    assert figures(harness)["cost"] == 3
