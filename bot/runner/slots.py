@@ -27,7 +27,7 @@ class Runner:
     """``asked``: the request for work, of any slot. ``once``: end when nothing can start without a person.
 
     ``attempts``: by slot; ``None`` while it waits. ``idle``: why. ``faults``: attempts that this machine or the agent's
-    account made impossible.
+    account made impossible; with ``once``, also work that still waits after such a fault.
     """
 
     def __init__(self, parts: Parts, asked: runs.Next, *, once: bool = False) -> None:
@@ -37,6 +37,8 @@ class Runner:
         self._asked = replace(asked, lasting=CLAIM_SECONDS)
         self._wanted, self._reason = asked.limits.slots or 1, ""
         self._tasks: dict[int, asyncio.Task[None]] = {}
+        self._looking: set[int] = set()
+        """The slots whose answer comes at once, and may be an attempt."""
         self._leaving = asyncio.Event()
         self._error: BaseException | None = None
         self._still_open: set[str] = set()
@@ -83,7 +85,10 @@ class Runner:
         wait = 0
         while not self._leaving.is_set():
             began = time.monotonic()
+            if not wait:
+                self._looking.add(slot)
             answer = await self._parts.bot.insist(NEXT, replace(self._asked, slot=slot, wait=wait))
+            self._looking.discard(slot)
             self._resize(answer.slots)
             if answer.job:
                 await self._attempt(slot, answer.job)
@@ -99,10 +104,12 @@ class Runner:
     def _found_nothing(self, answer: runs.NextResult) -> None:
         self.idle, busy = answer.message, any(self.attempts.values())
         finished = self._once and not (busy or answer.more)
-        if not busy and not self._leaving.is_set() and (finished or answer.reason != self._reason):
+        news = answer.reason != self._reason and not self._looking
+        if not busy and not self._leaving.is_set() and (finished or news):
             self._reason = answer.reason
             self._parts.report(Event(event="idle", detail=answer.message))
         if finished:
+            self.faults += answer.reason == "backoff"
             self._leaving.set()
 
     async def _attempt(self, slot: int, job: runs.Job) -> None:

@@ -94,6 +94,7 @@ async def test_the_diff_and_the_tests_decide_and_not_the_exit_code(lab: Lab) -> 
         await lab.until(lambda: runner.ended, runner)
 
     assert runner.process.returncode == 0
+    assert runner.events[0]["event"] == "claimed"
     assert endings(runner, rude) == ["pull-request"]
     assert endings(runner, idle) == ["no-change", "crashed", "pull-request"]
     assert endings(runner, sloppy) == ["tests-failed", "pull-request"]
@@ -204,6 +205,8 @@ async def test_a_rejected_push_keeps_the_work_and_needs_no_second_agent(lab: Lab
     assert "not today" in said
     assert "The work is kept in" in said
     assert "not today" in (await ecos(lab, "logs", item, "--folder", str(lab.folder / "runner")))[1]
+    code, said = await start(lab, "--once")
+    assert (code, "next try at" in said) == (1, True)
 
     hook.unlink()
     await ecos(lab, "resume", PROFILE)

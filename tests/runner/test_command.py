@@ -45,6 +45,7 @@ def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.M
         ("set mine --minutes 0", {}, 2, "Invalid value for '--minutes'"),
         ("set mine --attempts 0", {}, 2, "Invalid value for '--attempts'"),
         ("set mine --daily-dollars 1e9", {}, 2, "Invalid value for '--daily-dollars'"),
+        ("set mine --daily-dollars nan", {}, 2, "'--daily-dollars': nan is not a number"),
         ("set mine", {}, 2, "Name what to change"),
         ("--agent lost", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "needs the program no-such-agent"),
         ("--agent untested", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "the program no-such-tests"),

@@ -5,6 +5,7 @@ import re
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from math import isnan
 from pathlib import Path
 from typing import Any, get_args
 from urllib.parse import urlsplit
@@ -29,6 +30,7 @@ from bot.config.variables import GITHUB_API, texts_of
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, SET
+from bot.record.clients import Ending
 from bot.record.plain import to_plain
 from bot.runner.agents.log import printable
 from bot.runner.folder import Folder
@@ -45,6 +47,33 @@ _LIMITS = {
     "daily_dollars": "For each day (UTC).",
     "slots_per_repository": "Agents at a time in one repository.",
     "open_pull_requests": "Start no new issue while so many wait for review.",
+}
+_ENDINGS = {
+    Ending.PULL_REQUEST: "its work is in the pull request",
+    Ending.NO_CHANGE: "the agent changed nothing",
+    Ending.TESTS_FAILED: "the tests failed",
+    Ending.CRASHED: "the agent crashed",
+    Ending.SILENT: "the agent was silent for too long",
+    Ending.LIMIT: "stopped at a limit",
+    Ending.VANISHED: "its runner stopped answering",
+    Ending.WORKFLOW_FILES: "it changed workflow files",
+    Ending.FOREIGN_COMMITS: "other commits could not be merged",
+    Ending.STOPPED: "the agent was stopped",
+    Ending.ASKED: "the agent asked a question",
+    Ending.BLOCKED: "the issue was blocked",
+    Ending.SIGN_IN: "the agent was not signed in",
+    Ending.QUOTA: "the agent's quota was used up",
+    Ending.NO_PROGRAM: "a program was missing",
+    Ending.CLONE_FAILED: "the clone failed",
+    Ending.SETUP_FAILED: "the set-up failed",
+    Ending.PUSH_FAILED: "the push or the pull request failed",
+}
+_NEEDS = {
+    "attempts": "its attempts are used up",
+    "turns": "its repairs are used up",
+    "minutes": "its time is used up",
+    "dollars": "its budget is used up",
+    "rejected": "its pull request was closed",
 }
 _NAMES = [name.replace("_", "-") for name in get_args(runs.LimitName)]
 
@@ -97,13 +126,21 @@ def _profile(row: runs.ProfileRow) -> Iterator[str]:
     yield f"  limits: {', '.join(limits) or 'none'}"
 
 
+def _state(row: runs.RunRow) -> str:
+    if row.slot:
+        return f"running in slot {row.slot.rpartition('-')[2]}"
+    if row.needs == "stopped":
+        return "stopped until `/ecos release`"
+    last = _ENDINGS[row.ending] if row.ending else ""
+    return f"needs a person: {_NEEDS.get(row.needs, last)}" if row.needs else last
+
+
 def _run(row: runs.RunRow) -> tuple[str, ...]:
-    waits = f"needs a person: {row.needs}" if row.needs else f"last attempt: {row.ending}"
     return (
         *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
         f"${row.dollars:.2f}" if row.dollars else "",
         row.pull_request or "",
-        f"running in {row.slot}" if row.slot else waits,
+        _state(row),
     )
 
 
@@ -113,12 +150,24 @@ def _change(environment: Mapping[str, str], **change: Any) -> None:
     show_result(to_plain(row), _profile(row))
 
 
+class Amount(click.FloatRange):
+    """click takes ``nan`` to be in every range."""
+
+    def convert(
+        self, value: Any, param: click.Parameter | None, ctx: click.Context | None
+    ) -> float:
+        amount = float(super().convert(value, param, ctx))
+        if isnan(amount):
+            self.fail(f"{value} is not a number.", param, ctx)
+        return amount
+
+
 def _limit_option(name: str) -> click.Option:
     amount = name.endswith(("minutes", "dollars"))
     most = runs.MOST_SLOTS if name == "slots" else 1_000_000
     per_issue = name in ("attempts", "minutes", "dollars")
     least = 0.001 if per_issue else 0
-    kind = click.FloatRange(least, most) if amount else click.IntRange(int(per_issue), most)
+    kind = Amount(least, most) if amount else click.IntRange(int(per_issue), most)
     return click.Option([f"--{name.replace('_', '-')}"], type=kind, metavar="N", help=_LIMITS[name])
 
 

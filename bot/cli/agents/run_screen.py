@@ -8,6 +8,7 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 from datetime import UTC, datetime
 
+from rich.constrain import Constrain
 from rich.live import Live
 from rich.table import Table
 
@@ -22,6 +23,8 @@ from bot.system.tasks import cancel
 from bot.system.terminal import renamed
 
 REFRESH_SECONDS = 0.5
+_MARGIN = 4
+"""Room for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""
 _HEAD = ("slot", "item", "attempt", "state", "time", "cost")
 _SEE_LOG = (
     *(Ending.NO_CHANGE, Ending.TESTS_FAILED, Ending.CRASHED, Ending.SILENT),
@@ -58,7 +61,7 @@ async def screen(runner: Runner) -> AsyncIterator[None]:
 
     async def refresh() -> None:
         while True:
-            live.update(table_of(runner), refresh=True)
+            live.update(Constrain(table_of(runner), live.console.width - _MARGIN), refresh=True)
             await asyncio.sleep(REFRESH_SECONDS)
 
     with Live(console=console(), auto_refresh=False, transient=True) as live:

@@ -7,8 +7,9 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
+from bot.messaging.events.formats import timestamp
 from bot.record.clients import Ending
-from bot.vocabulary import DAY
+from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import MINUTE, grant_of
 from tests.features.claims.runs.crew import NUMBER, PROFILE, RunHarness
 
@@ -113,7 +114,9 @@ def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None
     for minutes in (1, 2, 4, 8):
         assert not harness.end(harness.job(), Ending.CLONE_FAILED).asked
         harness.wait(minutes * MINUTE - 5_000)
-        assert f"just failed (`ecos run resume {PROFILE}`" in harness.next().message
+        idle, retry = harness.next(), timestamp(Instant(harness.now + 5_000))[:16]
+        assert idle.reason == "backoff"
+        assert f"just failed (next try at {retry}" in idle.message
         harness.wait(5_000)
     harness.end(harness.job(), Ending.NO_PROGRAM)
     assert harness.next().reason == "backoff"

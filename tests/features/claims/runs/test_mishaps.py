@@ -3,8 +3,9 @@
 import pytest
 
 from bot.features.claims.runs.operations import PREVIEW
-from bot.lab.sandbox import acts
+from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Ending
 from bot.vocabulary import DAY
@@ -80,3 +81,33 @@ def test_a_pull_request_that_github_does_not_show_holds_up_no_other_work() -> No
     harness.world.faults = FaultPlan()
     harness.settle()
     assert harness.job(2).pull_request == NUMBER
+
+
+def test_the_listing_has_a_runner_and_a_stop_without_any_attempt() -> None:
+    harness = RunHarness()
+    harness.says("anna", harness.issue, "/ecos stop")
+    assert harness.next().job is None
+
+    listing = harness.listing()
+    assert [row.limits.slots for row in listing.profiles] == [4]
+    assert [(row.item, row.needs) for row in listing.runs] == [
+        (f"gerivdb/{harness.issue}", "stopped")
+    ]
+
+
+def test_rights_that_github_hides_are_named_and_not_asked_for_each_author(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    harness = RunHarness()
+    harness.part("tom")
+    harness.wait(20 * MINUTE)
+    monkeypatch.setattr(faults, "SECONDARY", "Must have push access")
+    harness.world.faults = FaultPlan(rules=(Rule(Status(403), "GET", "/collaborators", 10_000),))
+    before = len(harness.world.journal)
+
+    for _ in range(3):
+        assert "GitHub does not tell ecos who has triage rights" in harness.next().message
+        harness.wait(MINUTE)
+
+    asked = [one.path for one in harness.world.journal[before:] if isinstance(one, Requested)]
+    assert len({path for path in asked if path.endswith("/permission")}) == 1

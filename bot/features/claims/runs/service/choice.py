@@ -8,11 +8,13 @@ from bot.api.caller import Caller
 from bot.features.claims.barriers import required_skills, skill_names
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.limits import Budget, Obstacle, bookings, budget_of
+from bot.features.claims.runs.service.rights import HiddenRights
 from bot.features.claims.runs.service.units import settings_of
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.repairs import repairable
 from bot.messaging.events.formats import timestamp
 from bot.record.clients import MACHINE_FAULTS, Ending
+from bot.state.feature_tables.approvals import approval_of
 from bot.state.feature_tables.attempts import AGENT_RUNS, need_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.text.skills import label_digest
@@ -24,20 +26,29 @@ ADVICE = {
     "no-label": "without the label {label}",
     "unapproved": "filed by an agent (`/ecos approve-text` vouches for one)",
     "unreadable": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
+    "hidden": "in a repository where GitHub does not tell ecos who has triage rights "
+    "(start `ecos serve` with a token that may push there)",
     "no-skill": "in need of other skills",
     "stopped": "stopped (`/ecos release` ends that)",
     "elsewhere": "with a pull request in another repository",
     "running": "still running",
-    Obstacle.BACKOFF: "in a repository where this machine just failed (`ecos run resume {profile}` tries now)",
+    Obstacle.BACKOFF: "in a repository where this machine just failed "
+    "(next try at {retry}; `ecos run resume {profile}` tries now)",
     Obstacle.SLOTS_PER_REPOSITORY: "at the limit slots_per_repository",
     Obstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
 }
 
 
 class Choice:
-    """For one state: use it before the next ``await``."""
+    """For one state: use it before the next ``await``.
 
-    def __init__(self, caller: Caller, asked: types.Next, backlog: Backlog) -> None:
+    ``outsiders``: for each repository, an issue that :meth:`why_nothing` took to be by a person without rights.
+    """
+
+    def __init__(
+        self, caller: Caller, asked: types.Next, backlog: Backlog, hidden: HiddenRights
+    ) -> None:
+        self._hidden, self.outsiders = hidden, dict[RepoId, IssueId]()
         self._caller, self._runner, self._backlog = caller, asked.runner, backlog
         self._state = caller.state
         self._running = {booking.item for booking in bookings(self._state)}
@@ -86,24 +97,46 @@ class Choice:
             return "running"
         if turn and (pull := repairable(self._caller, item)) and pull.repo != item.repo:
             return "elsewhere"
-        if self._backlog.screening.is_unvouched(self._caller, item, trust_agents=False):
+        if self._is_hidden(item) or self._backlog.screening.is_unvouched(
+            self._caller, item, trust_agents=False
+        ):
             return "unvouched"
         required = required_skills(item, self._named, state) if self.skills else None
         return "no-skill" if required and required.isdisjoint(self.skills) else None
+
+    def _is_hidden(self, item: IssueId) -> bool:
+        return bool(self._hidden.at(item.repo, self.budget.now)) and not approval_of(
+            item, self._state
+        )
+
+    def _reason(self, item: IssueId, barrier: str | None) -> str:
+        reason = barrier or self.why_not(item) or ""
+        if reason not in ("unvouched", "unreadable"):
+            return reason
+        if (author := self._state.items[item].author).login and not author.bot:
+            self.outsiders[item.repo] = item
+        return "hidden" if self._is_hidden(item) else reason
+
+    def _retry(self, repos: Collection[RepoId | None]) -> str:
+        """When the first wait after a fault ends."""
+        own = (one for one in self.budget.account.backoffs if one.runner == self._runner)
+        ends = [one.until for one in own if one.repo in repos and self.budget.now < one.until]
+        return f"{timestamp(min(ends))[:19]}Z" if ends else ""
 
     def why_nothing(self) -> tuple[str, str]:
         """The reason and the message."""
         caller, backlog = self._caller, self._backlog
         if obstacle := self.budget.obstacle(self._runner):
-            return obstacle.value, _explained(obstacle, self.budget)
+            return obstacle.value, _explained(obstacle, self.budget, self._retry({None}))
         found, barrier = (
             backlog.sorted(caller, self.plan, self._wanted),
             backlog.screening.known(caller),
         )
         items = (*self._repairs, *(rank.item for rank in found.ready))
-        reasons = Counter(ADVICE.get(barrier(item) or self.why_not(item) or "") for item in items)
+        reasons = Counter(ADVICE.get(self._reason(item, barrier(item))) for item in items)
         counts = found.counts()
         names = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
+        names["retry"] = self._retry({item.repo for item in items})
         parts = [f"{count} {text.format_map(names)}" for text, count in reasons.items() if text]
         parts += [
             f"{counts[key]} {words}"
@@ -115,7 +148,8 @@ class Choice:
             if counts.get(key)
         ]
         empty = "the plan has no open work" if self.plan else "no issue is open"
-        return "nothing-ready", f"Nothing can start: {', '.join(parts) or empty}."
+        reason = Obstacle.BACKOFF.value if ADVICE[Obstacle.BACKOFF] in reasons else "nothing-ready"
+        return reason, f"Nothing can start: {', '.join(parts) or empty}."
 
 
 def _closed(budget: Budget) -> int:
@@ -128,7 +162,7 @@ def _closed(budget: Budget) -> int:
     return budget.account.opened - still_open
 
 
-def _explained(obstacle: Obstacle, budget: Budget) -> str:
+def _explained(obstacle: Obstacle, budget: Budget, retry: str) -> str:
     name, pause = budget.profile, budget.pause
     if pause and pause.until:
         return f"{name} has used up its quota, and is paused until {timestamp(pause.until)}."
@@ -140,7 +174,8 @@ def _explained(obstacle: Obstacle, budget: Budget) -> str:
         return f"{name} is paused. `ecos run resume {name}` ends the pause."
     if obstacle is Obstacle.BACKOFF:
         return (
-            f"The program of {name} did not start. Install it, then run `ecos run resume {name}`."
+            f"The program of {name} did not start (next try at {retry}). "
+            f"Install it, then run `ecos run resume {name}`."
         )
     reserved = ", with what running attempts may still use" if budget.account.running else ""
     return f"{name} is at its limit {obstacle.value} for today (UTC){reserved}. `ecos run set` changes it."

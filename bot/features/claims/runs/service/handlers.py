@@ -49,7 +49,7 @@ class RunService:
     def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants) -> None:
         self._calls, self._starter = calls, Starter(calls, tools.backlog, tokens)
         self._context = tools.context
-        self.folded, self.listing = self._starter.conflicts.folded, listing.listing
+        self.folded = self._starter.conflicts.folded
         self._own_pulls = deque[IssueId](maxlen=1_000)
 
     async def enroll(self, caller: Caller, asked: types.Enroll) -> str:
@@ -73,6 +73,9 @@ class RunService:
             for job in found.jobs
         ]
         return types.Preview(found.jobs, found.message, tuple(contexts))
+
+    async def listing(self, caller: Caller, asked: types.List) -> types.Listing:
+        return listing.listing(caller, asked, self._starter.declared)
 
     async def beat(self, caller: Caller, asked: types.Beat) -> types.BeatResult:
         caller, token = await _agent(caller, asked.profile), Index(asked.token)
@@ -167,7 +170,7 @@ class RunService:
                 "raise a limit or end a person's pause on the machine of ecos"
             )
         await self._calls.decide(call)
-        return listing.profile_row(caller, profile)
+        return listing.profile_row(caller, profile, self._starter.declared.get(profile))
 
 
 def _name(profile: str) -> str:

@@ -1,5 +1,7 @@
 """``runs.list``: the profiles with their limits and use, and the runs of open issues."""
 
+from collections.abc import Mapping
+
 from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as types
@@ -12,6 +14,7 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     DOLLAR,
     Run,
+    Settings,
     booking_of,
     need_of,
     used_today,
@@ -20,18 +23,23 @@ from bot.vocabulary import IssueId
 from bot.work.status import is_workable
 
 
-async def listing(caller: Caller, asked: types.List) -> types.Listing:
-    """An agent sees its own profile and runs."""
+def listing(caller: Caller, asked: types.List, declared: Mapping[str, Settings]) -> types.Listing:
+    """An agent sees its own profile and runs. An issue that was stopped before any attempt is of no profile."""
     state, known = caller.state, AGENT_RUNS.of(caller.state)
-    names = sorted(ACCOUNTS.of(state)) if caller.grant == OPERATOR else [caller.holder.agent]
+    names = (
+        sorted({*ACCOUNTS.of(state), *declared})
+        if caller.grant == OPERATOR
+        else [caller.holder.agent]
+    )
     runs = (
         _run_row(caller, item, run)
         for item in sorted(item for item in known if is_workable(item, state))
-        if item.repo in caller.sees and (run := known[item]).attempts
-        if run.attempts[-1].profile in names
+        if item.repo in caller.sees and (run := known[item])
+        if (run.attempts[-1].profile in names if run.attempts else need_of(item, state))
     )
     ended = (name for name in asked.workspaces if _has_ended(caller, name))
-    return types.Listing(tuple(profile_row(caller, name) for name in names), (*runs,), (*ended,))
+    profiles = tuple(profile_row(caller, name, declared.get(name)) for name in names)
+    return types.Listing(profiles, (*runs,), (*ended,))
 
 
 def _has_ended(caller: Caller, name: str) -> bool:
@@ -41,8 +49,8 @@ def _has_ended(caller: Caller, name: str) -> bool:
         return True
 
 
-def profile_row(caller: Caller, name: str) -> types.ProfileRow:
-    budget = budget_of(name, caller.state, caller.ports.now())
+def profile_row(caller: Caller, name: str, declared: Settings | None) -> types.ProfileRow:
+    budget = budget_of(name, caller.state, caller.ports.now(), declared)
     pause, running = budget.pause, budget.account.running
     today = used_today(budget.account, budget.now)
     return types.ProfileRow(
@@ -58,19 +66,19 @@ def profile_row(caller: Caller, name: str) -> types.ProfileRow:
 
 
 def _run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
-    last, need = run.attempts[-1], need_of(item, caller.state)
-    booking = booking_of(last.profile, last.token, caller.state)
+    last, need = run.attempts[-1] if run.attempts else None, need_of(item, caller.state)
+    booking = booking_of(last.profile, last.token, caller.state) if last else None
     total = run.total + booking.use if booking else run.total
     shown = run.pull if run.pull and run.pull.repo in caller.sees else None
     return types.RunRow(
         item=str(caller.name(item)),
-        profile=last.profile,
+        profile=last.profile if last else "",
         slot=booking.slot if booking else None,
         attempts=total.attempts,
         turns=total.turns,
         seconds=total.time / 1000,
         dollars=total.cost / DOLLAR,
-        ending=last.ending,
+        ending=last.ending if last else None,
         needs=need.value if need else None,
         pull_request=str(caller.name(shown)) if shown else None,
     )

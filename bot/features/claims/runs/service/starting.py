@@ -17,7 +17,8 @@ from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
 from bot.features.claims.runs.rules import claim_of, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice
 from bot.features.claims.runs.service.pulls import Conflicts, branch_of
-from bot.features.claims.runs.service.units import left
+from bot.features.claims.runs.service.rights import HiddenRights
+from bot.features.claims.runs.service.units import left, settings_of
 from bot.features.claims.runs.texts import question
 from bot.features.claims.runs.watcher import vanished
 from bot.features.claims.tools.backlog import Backlog
@@ -27,7 +28,14 @@ from bot.features.claims.tools.waiting import PAUSE
 from bot.frozen import replace
 from bot.messaging.tokens import Grants, digest_of, new_token
 from bot.record.text import Text
-from bot.state.feature_tables.attempts import AGENT_RUNS, DOLLAR, Booking, Need, account_of
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    DOLLAR,
+    Booking,
+    Need,
+    Settings,
+    account_of,
+)
 from bot.state.feature_tables.claims import deciding_pull
 from bot.state.fold.facts import fold
 from bot.state.model import State
@@ -56,23 +64,37 @@ class Starter:
     def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
         self._calls, self._backlog, self._tokens = calls, backlog, tokens
         self.conflicts = Conflicts(calls)
-        self._starting = Counter[str]()
+        self._starting, self._hidden = Counter[str](), HiddenRights()
+        self.declared: dict[str, Settings] = {}
+        """By profile: the limits of the runner that asked last. The log has only those of the last start."""
         self._unshown: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
         """By profile and issue: until when its repair is passed over, and why."""
 
     def _choice(self, caller: Caller, asked: types.Next) -> Choice:
-        return Choice(caller, asked, self._backlog)
+        return Choice(caller, asked, self._backlog, self._hidden)
+
+    async def _why_nothing(self, caller: Caller, asked: types.Next) -> tuple[str, str]:
+        choice, now = self._choice(caller, asked), caller.ports.now()
+        why = choice.why_nothing()
+        unsure = [
+            one for one in choice.outsiders.values() if self._hidden.at(one.repo, now) is None
+        ]
+        for item in unsure:
+            await self._hidden.look(caller, item)
+        return self._choice(caller, asked).why_nothing() if unsure else why
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         """Each look has the caller's present rights."""
         waiting, clock = self._backlog.waiting, asyncio.get_running_loop().time
         end, token = clock() + asked.wait, self._tokens.named(caller.grant.name)
+        if asked.limits.slots != 0:
+            self.declared[caller.holder.agent] = settings_of(asked.limits)
         with waiting.joined(caller.holder.agent) as turn:
             while not waiting.closed:
                 rung = turn.rung
                 job = await self._resumed(caller) or await self._start(caller, asked)
                 if job is not None or clock() >= end:
-                    return self._result(caller, asked, job)
+                    return await self._result(caller, asked, job)
                 look = self._may_start(caller, asked) and self.conflicts.next_look(caller)
                 pause = (look - caller.ports.now()) / 1000 if look else RECHECK
                 await turn.wait(rung, max(PAUSE, min(end - clock(), pause, RECHECK)))
@@ -89,17 +111,21 @@ class Starter:
     def _may_start(self, caller: Caller, asked: types.Next) -> bool:
         return asked.slot <= self._slots(caller, asked)
 
-    def _result(self, caller: Caller, asked: types.Next, job: types.Job | None) -> types.NextResult:
+    async def _result(
+        self, caller: Caller, asked: types.Next, job: types.Job | None
+    ) -> types.NextResult:
         slots, profile = self._slots(caller, asked), caller.holder.agent
         if job is not None:
             return types.NextResult(slots=slots, job=job)
-        choice = self._choice(caller, asked)
         reason, message = "no-slot", f"{profile} has {slots} slots."
         if self._may_start(caller, asked):
-            reason, message = choice.why_nothing()
-        busy = choice.budget.account.running or self._starting[profile]
-        unsure = reason == "nothing-ready" and bool(self.conflicts.next_look(caller))
-        if reason == "nothing-ready" and (unshown := self._passed_over(caller)):
+            reason, message = await self._why_nothing(caller, asked)
+        busy = account_of(profile, caller.state).running or self._starting[profile]
+        looks = reason == "nothing-ready" or (
+            reason == "backoff" and not self._choice(caller, asked).budget.obstacle(asked.runner)
+        )
+        unsure = looks and bool(self.conflicts.next_look(caller))
+        if looks and (unshown := self._passed_over(caller)):
             message = f"{message} {min(unshown.values())}, so its repair waits."
             unsure = True
         return types.NextResult(
@@ -179,6 +205,7 @@ class Starter:
         if body.origin == "maintainer" or body.approved_by:
             return True
         await self._backlog.screening.learn_right(caller, author, item.repo)
+        await self._hidden.look(caller, item)
         return False
 
     async def _try(self, caller: Caller, asked: types.Next, item: IssueId) -> types.Job | None:
@@ -244,7 +271,7 @@ class Starter:
         tried = set[IssueId]()
         while len(jobs) < self._slots(caller, asked):
             if (item := self._choice(caller, asked).best(tried)) is None:
-                message = "" if jobs else self._choice(caller, asked).why_nothing()[1]
+                message = "" if jobs else (await self._why_nothing(caller, asked))[1]
                 return types.Preview(tuple(jobs), message)
             tried.add(item)
             if not await self._vouched(caller, item):
