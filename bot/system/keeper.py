@@ -2,7 +2,7 @@
 
 It is started as a script, ``keeper.py SOCKET MARK COMMAND…``, and imports only the standard library. On the socket it
 reports the error number of the start, or 0. When the other end closes, it ends the program. Its exit code is the
-program's, or 128 plus the signal that ended that.
+program's, or 128 plus the signal that ended that. It avoids ``subprocess``, whose import would slow down each start.
 """
 
 import sys
@@ -13,7 +13,6 @@ import ctypes
 import os
 import select
 import signal
-import subprocess
 import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -32,6 +31,8 @@ def kill_marked(mark: str) -> None:
         if sys.platform == "linux":
             return [pid for pid, data in _of_all("environ") if entry in data.split(b"\0")]
         else:  # noqa: RET505 mypy skips the other system's branch only in this form
+            import subprocess  # noqa: PLC0415
+
             command = ("/bin/ps", "-xEww", "-o", "pid=,command=")
             rows = subprocess.run(command, capture_output=True, check=False).stdout  # noqa: S603
             return [int(row[0]) for row in map(bytes.split, rows.splitlines()) if entry in row]
@@ -58,34 +59,45 @@ def _kill_all(find: Callable[[], list[int]]) -> None:
         time.sleep(0.005)
 
 
+def _start(command: list[str], mark: str) -> int:
+    """The id of the process, once it runs the program. Raises OSError."""
+    if sys.platform == "linux":
+        prctl = ctypes.CDLL(None).prctl
+        prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # orphans become children of this process
+    failures, failed = os.pipe()  # a successful exec closes it
+    if (pid := os.fork()) == 0:
+        try:
+            os.setsid()  # in a new session it cannot read or type in the user's terminal
+            if sys.platform == "linux":
+                prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
+            for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
+                signal.signal(ignored_by_python, signal.SIG_DFL)
+            os.execvpe(command[0], command, os.environ | {MARK: mark})  # noqa: S606
+        except OSError as error:
+            os.write(failed, str(error.errno).encode())
+        finally:
+            os._exit(127)
+    os.close(failed)
+    if number := int(os.read(failures, 16) or 0):
+        os.waitpid(pid, 0)
+        raise OSError(number, os.strerror(number))
+    return pid
+
+
 class _Program:
     def __init__(self, command: list[str], mark: str) -> None:
         self.code: int | None = None
-        before = None
-        if sys.platform == "linux":
-            prctl = ctypes.CDLL(None).prctl
-            prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # orphans become children of this process
-
-            def before() -> None:
-                prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
-
-        # In a new session it cannot read or type in the user's terminal.
-        self._process = subprocess.Popen(  # noqa: S603
-            command,
-            env=os.environ | {MARK: mark},
-            start_new_session=True,
-            preexec_fn=before,  # noqa: PLW1509 there are no threads
-        )
+        self._pid = _start(command, mark)
 
     def send(self, number: int) -> None:
         with suppress(OSError):
-            os.killpg(self._process.pid, number)
+            os.killpg(self._pid, number)
 
     def reap(self) -> bool:
         """Whether this process still has a child."""
         try:
             while (ended := os.waitpid(-1, os.WNOHANG))[0]:
-                if ended[0] == self._process.pid:
+                if ended[0] == self._pid:
                     code = os.waitstatus_to_exitcode(ended[1])
                     self.code = code if code >= 0 else 128 - code
         except ChildProcessError:
@@ -99,6 +111,7 @@ class _Program:
 
 
 def _keep(line: int, mark: str, command: list[str]) -> int:
+    os.set_inheritable(line, False)
     signals, wake = os.pipe()
     os.set_blocking(wake, False)
     signal.set_wakeup_fd(wake)

@@ -1,7 +1,9 @@
-"""The scripted agent: ``python agent.py FOLDER``, with the prompt on standard input. Without FOLDER it is the tests.
+"""The scripted agent: ``python agent.py FOLDER``, with the prompt on standard input.
 
 It uses no model. It edits real files as its script in FOLDER says. To start fast, it imports nothing of ecos.
 """
+
+from __future__ import annotations
 
 import json
 import os
@@ -9,10 +11,11 @@ import re
 import sys
 import time
 from pathlib import Path
-from typing import Any
 
-BROKEN = "BROKEN"
-"""The tests fail while a file has this word."""
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
 MARKER = re.compile(r"^(?:<{7} |={7}$|>{7} ).*\n", re.MULTILINE)
 HEARTBEAT_S = 0.5
 
@@ -77,13 +80,6 @@ def _run(*command: str) -> None:
     subprocess.run(command, env=environment, check=True)  # noqa: S603
 
 
-def test() -> int:
-    failing = [path for path, text in _texts() if BROKEN in text or MARKER.search(text)]
-    for path in failing:
-        _say(f"FAILED {path}")
-    return 1 if failing else 0
-
-
 def _texts() -> list[tuple[Path, str]]:
     found = []
     for folder, folders, names in os.walk("."):
@@ -99,4 +95,4 @@ def _say(line: str) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(work(Path(sys.argv[1]), sys.stdin.buffer.read().decode()) if sys.argv[1:] else test())
+    sys.exit(work(Path(sys.argv[1]), sys.stdin.buffer.read().decode()))

@@ -35,6 +35,7 @@ class GitServer:
     git: Repositories
     forbidden: list[str] = field(default_factory=list)
     _written: dict[RepoId, dict[str, str]] = field(default_factory=dict)
+    _capabilities: bytes = b""
 
     async def respond(self, http: Request) -> Response:
         path, body = http.path_params["service"], await http.body()
@@ -51,7 +52,9 @@ class GitServer:
         command = (service.removeprefix("git-"), "--stateless-rpc", *["--advertise-refs"] * lists)
         run = partial(self.git.run, repo, *command, ".", given=body, GIT_PROTOCOL=version)
         self.write_branches(repo)
-        if pusher is None or lists:
+        if lists and service == FETCH and version == "version=2":  # only git's capabilities
+            answer = self._capabilities = self._capabilities or await asyncio.to_thread(run)
+        elif pusher is None or lists:
             answer = await asyncio.to_thread(run)
         else:
             answer = run()

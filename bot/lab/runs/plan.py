@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from bot.lab.audit.teamwork import ref_named
-from bot.lab.runs.agent import BROKEN
+from bot.lab.runs.check import BROKEN
 from bot.lab.runs.lab import PROFILE, Event, Lab
 from bot.lab.runs.scripts import Step
 from bot.record.clients import Ending

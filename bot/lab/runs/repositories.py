@@ -1,7 +1,9 @@
 """The bare git repositories behind the sandbox. Calls block, so the world does not change while git works."""
 
+import hashlib
 import os
 import subprocess
+import zlib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -10,6 +12,7 @@ from immutables import Map
 
 from bot.lab.sandbox.model.commits import MAIN
 from bot.lab.sandbox.model.git import Signature
+from bot.system.files import replace_file
 from bot.vocabulary import RepoId
 
 OLDEST_GIT = (2, 38)
@@ -61,8 +64,18 @@ class Repositories:
             return None
         parents = f"tree {tree}\nparent {base}\nparent {head}\n"
         text = f"{parents}author {_identity(by)}\ncommitter {_identity(by)}\n\n{by.message}\n"
-        made = self.run(repo, "hash-object", "-w", "-t", "commit", "--stdin", given=text.encode())
-        return made.decode().strip()
+        data = b"commit %d\0%b" % (len(text.encode()), text.encode())
+        sha = hashlib.sha1(data, usedforsecurity=False).hexdigest()
+        self._write(repo, f"objects/{sha[:2]}/{sha[2:]}", zlib.compress(data))
+        return sha
+
+    def _write(self, repo: RepoId, name: str, data: bytes) -> None:
+        """As git would, but without the time of its start, in which the whole sandbox waits."""
+        path = self.path(repo) / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        new = self.path(repo) / "sandbox.new"
+        new.write_bytes(data)
+        replace_file(new, path)
 
     def conflicts(self, repo: RepoId, base: str, head: str) -> bool:
         return self._merged_tree(repo, base, head) is None
@@ -92,11 +105,22 @@ class Repositories:
 
     def branches(self, repo: RepoId) -> dict[str, str]:
         """The newest commit of each, by name."""
-        listed = self.run(repo, "for-each-ref", "--format=%(refname) %(objectname)", HEADS)
-        return dict(row.removeprefix(HEADS).split(" ") for row in listed.decode().splitlines())
+        heads = self.path(repo) / HEADS  # nothing packs them
+        return {
+            Path(folder, name).relative_to(heads).as_posix(): Path(folder, name)
+            .read_text("ascii")
+            .strip()
+            for folder, _, names in os.walk(heads)
+            for name in names
+            if not name.endswith(".lock")
+        }
 
     def set_branches(self, repo: RepoId, tips: Mapping[str, str]) -> None:
-        if orders := "".join(f"update {HEADS}{name} {sha}\n" for name, sha in tips.items()):
+        """Git checks the name of any branch but the default one."""
+        if MAIN in tips:
+            self._write(repo, HEADS + MAIN, f"{tips[MAIN]}\n".encode())
+        others = (f"update {HEADS}{name} {sha}\n" for name, sha in tips.items() if name != MAIN)
+        if orders := "".join(others):
             self.run(repo, "update-ref", "--stdin", given=orders.encode())
 
     def commits(self, repo: RepoId, sha: str, known: list[str]) -> Iterator[tuple[list[str], str]]:

@@ -7,7 +7,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from bot.lab.runs import agent
+from bot.lab.runs import agent, check
 from bot.vocabulary import Instant
 
 
@@ -56,5 +56,6 @@ class Scripts:
         )
 
     def profile(self) -> dict[str, Any]:
-        program = [sys.executable, "-I", "-S", agent.__file__]
-        return {"command": [*program, str(self.folder)], "test": program, "output": "claude"}
+        python = (sys.executable, "-I", "-S")
+        command, test = [*python, agent.__file__, str(self.folder)], [*python, check.__file__]
+        return {"command": command, "test": test, "output": "claude"}

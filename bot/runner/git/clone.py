@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from bot.runner.git.program import Git, GitFailed, names, shown
+from bot.runner.git.program import Git, GitFailed, names, shown, together
 from bot.runner.pulls import Remote
 from bot.system.files import remove_file, remove_tree, replace_file
 
@@ -20,6 +20,7 @@ PREFIX = "ecos/"
 ORIGIN = "refs/remotes/origin/"
 MERGED = "Bring in "
 """Begins the subject of a merge that had no conflicts, and so is no work of an agent."""
+_MOST_JUDGED = 16
 _WORKFLOWS = ":(icase).github/workflows"
 _SETTINGS = {
     "core.logAllRefUpdates": "always",
@@ -63,6 +64,7 @@ class Clone:
         self._git, self._token = git, token
         self._turn, self._moments = asyncio.Lock(), itertools.count()
         self._fetched: dict[tuple[str, ...], tuple[int, dict[str, str]]] = {}
+        self._judged: dict[tuple[str, str, str], Changes] = {}
 
     def _here(self, git: Git) -> Git:
         return git.at(self.folder, GIT_DIR=str(self.path)).with_settings(_SETTINGS)
@@ -139,22 +141,37 @@ class Clone:
             await git("gc", "--auto", "--quiet")
 
     async def judge(self, commit: str, base: str, pushed: str) -> Changes:
-        """``pushed`` is the branch's commit on GitHub, or empty."""
-        git, base = self._here(self._git), ORIGIN + base
+        """``pushed`` is the branch's commit on GitHub, or empty. An answer holds until the base moves."""
+        try:
+            tip = (self.path / ORIGIN / base).read_text("ascii").strip()
+        except OSError:  # the ref is packed, or a fetch replaces it
+            return await self._judge(commit, ORIGIN + base, pushed)
+        key = commit, tip, pushed
+        if (changes := self._judged.get(key)) is None:
+            changes = self._judged[key] = await self._judge(*key)
+            if len(self._judged) > _MOST_JUDGED:
+                del self._judged[next(iter(self._judged))]
+        return changes
+
+    async def _judge(self, commit: str, base: str, pushed: str) -> Changes:
+        git = self._here(self._git)
         new = (commit, "--not", base, *([pushed] if pushed else []), "--")
         listing = ("--name-only", "--no-renames", "-z")
-        files = names(await git("diff-tree", "-r", *listing, "--merge-base", base, commit))
-        subjects = (await git("rev-list", "--format=%s", *new)).split("\n")[1::2]
+        each = ("--format=", "--full-history", "-c", "--no-show-signature", "--no-follow")
+        marker = f"^>>>>>>> ({ORIGIN}|origin/|refs/heads/)"
+        differing, commits, logged, found = await together(
+            git("diff-tree", "-r", *listing, "--merge-base", base, commit),
+            git("rev-list", "--format=%s", *new),
+            git("log", *each, *listing, *new, _WORKFLOWS),
+            git("grep", "-lIzE", "--no-color", marker, commit, "--", ok=(0, 1)),
+        )
+        files, subjects, workflows = names(differing), commits.split("\n")[1::2], names(logged)
         if not subjects:
             return Changes(commit, files, False, False, (), ())
-        each = ("--format=", "--full-history", "-c", "--no-show-signature", "--no-follow")
-        workflows = names(await git("log", *each, *listing, *new, _WORKFLOWS))
         # A merge that keeps one side's old version changes the file, though no commit shows it.
         if suspects := [name for name in files if name.lower().startswith(".github/workflows/")]:
             since = ("diff-tree", "-r", *listing, pushed or base, commit, "--", _WORKFLOWS)
             workflows += tuple(name for name in names(await git(*since)) if name in suspects)
-        marker = f"^>>>>>>> ({ORIGIN}|origin/|refs/heads/)"
-        found = await git("grep", "-lIzE", "--no-color", marker, commit, "--", ok=(0, 1))
         marked = {name.partition(":")[2] for name in names(found)}
         return Changes(
             commit,

@@ -1,19 +1,22 @@
 """Runs git: without a shell, prompts or hooks, and under a lock that lasts as long as git does."""
 
 import asyncio
+import os
 import re
 import subprocess
 from asyncio.subprocess import PIPE
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Coroutine, Mapping
 from contextlib import asynccontextmanager, closing, suppress
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from pathlib import Path
-from typing import Self
+from typing import Any, Self
 
 from bot.errors import Misconfigured, Outage
 from bot.system.child_process import ChildProcess
 from bot.system.locks import FileLock
 from bot.system.places import find_program
+from bot.system.tasks import cancel
 
 OLDEST = (2, 32)
 """An older git ignores the variables that turn off hooks and the user's settings."""
@@ -51,6 +54,14 @@ def check_git(oldest: tuple[int, int] = OLDEST) -> None:
         raise Misconfigured(
             "This needs git {}.{} or newer on the PATH: install it.".format(*oldest)
         )
+
+
+@lru_cache(maxsize=1)
+def _git_on(path: str | None) -> str:
+    """``path`` is only the key of the cache."""
+    if (program := find_program("git")) is None:
+        raise Outage("git is not on the PATH: install it")
+    return program
 
 
 class GitFailed(Outage):
@@ -96,9 +107,7 @@ class Git:
 
     async def __call__(self, *arguments: str, given: str = "", ok: tuple[int, ...] = (0,)) -> str:
         """Its output. ``given`` is its input, and ``ok`` the exit codes that are no failure. Raises Outage."""
-        program = find_program("git")
-        if program is None:
-            raise Outage("git is not on the PATH: install it")
+        program = _git_on(os.environ.get("PATH"))
         environment = {**self.environment, "GIT_CONFIG_COUNT": str(len(self.settings))}
         for number, (key, value) in enumerate(self.settings.items()):
             environment |= {f"GIT_CONFIG_KEY_{number}": key, f"GIT_CONFIG_VALUE_{number}": value}
@@ -120,6 +129,15 @@ class Git:
         if code not in ok:
             raise GitFailed(shown(errors.decode(errors="replace")) or f"exit code {code}", output)
         return output
+
+
+async def together(*commands: Coroutine[Any, Any, str]) -> list[str]:
+    """The outputs of commands that only read. When it returns or raises, none of them runs."""
+    tasks = [asyncio.create_task(command) for command in commands]
+    try:
+        return [await task for task in tasks]
+    finally:
+        await cancel(*tasks)
 
 
 def names(output: str) -> tuple[str, ...]:

@@ -7,7 +7,9 @@ why ``git add``, ``git commit`` and ``git status`` are not used.
 
 import os
 import re
+import stat
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 
 from bot.runner.git.clone import MERGED, ORIGIN
@@ -70,10 +72,15 @@ class Tree:
             self._write("HEAD", f"ref: {self._ref}\n")
 
     def _write(self, name: str, text: str) -> None:
-        path = self._own / name
+        path, data = self._own / name, text.encode(errors="surrogateescape")
+        with suppress(OSError):
+            found = path.lstat()
+            own = stat.S_ISREG(found.st_mode) and found.st_nlink == 1
+            if own and found.st_size == len(data) and path.read_bytes() == data:
+                return
         remove_tree(path)
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(text.encode(errors="surrogateescape"))
+        path.write_bytes(data)
 
     def show(self, refs: Mapping[str, str], *branches: str) -> None:
         """Let the agent see these branches of GitHub, and a new tree the tags."""
@@ -99,7 +106,7 @@ class Tree:
         git, left = self._git, ""
         if (self._own / "HEAD").read_bytes().strip() != f"ref: {self._ref}".encode():
             left = await self._commit_of(self._ref)
-        parent = await self._commit_of("HEAD") or left or known
+        parent, earlier = await self._first_of("HEAD", left, known)
         if not (self._own / "index").exists():
             await git("read-tree", parent)
         listed = await git("ls-files", "-z", "--modified", "--others", "--exclude-standard")
@@ -112,17 +119,46 @@ class Tree:
         merged = await self._commit_of("MERGE_HEAD") if (self._own / "MERGE_HEAD").exists() else ""
         if parent != known and not await git("merge-base", parent, known, ok=(0, 1)):
             merged = known  # the agent began a new history
-        if merged or tree != (await git("rev-parse", f"{parent}^{{tree}}")).strip():
+        if merged or tree != earlier:
             parents = ("-p", parent, *(("-p", merged) if merged else ()))
             commit = (await git("commit-tree", *parents, "-m", message, tree)).strip()
         aside = f"refs/heads/left-{left[:12]}" if left and left != commit else ""
         if aside:
             await git("update-ref", aside, left)
-        await git("update-ref", self._ref, commit)
+        if not self._has_branch_at(commit):
+            await git("update-ref", self._ref, commit)
         self._write("HEAD", f"ref: {self._ref}\n")
         for name in _UNFINISHED:
             remove_tree(self._own / name)
         return commit, aside
+
+    async def _first_of(self, *revisions: str) -> tuple[str, str]:
+        """The commit and the tree of the first that exists."""
+        asked = "".join(f"{one}^{{commit}}\n{one}^{{tree}}\n" for one in revisions if one)
+        lines = (await self._git("cat-file", "--batch-check=%(objectname)", given=asked)).split(
+            "\n"
+        )
+        for commit, tree in zip(lines[::2], lines[1::2], strict=False):
+            if commit.isalnum() and tree.isalnum():
+                return commit, tree
+        raise GitFailed(f"the commit {revisions[-1]} is missing")
+
+    def _has_branch_at(self, commit: str) -> bool:
+        """False also if only git can tell."""
+        with suppress(OSError):
+            return (self._own / self._ref).read_bytes() == f"{commit}\n".encode()
+        return False
+
+    def has_other_work(self) -> bool:
+        """Whether there may be another branch or a stash."""
+        packed, own = self._own / "packed-refs", self._own / self._ref
+        try:
+            if packed.exists() and re.search(rb" refs/(heads/|stash)", packed.read_bytes()):
+                return True
+        except OSError:
+            return True
+        loose = (*self._own.glob("refs/heads/**/*"), *self._own.glob("refs/stash*"))
+        return any(one != own and one not in own.parents for one in loose)
 
     def _is_repository(self, name: str) -> bool:
         path = self._path / name

@@ -136,8 +136,9 @@ class Workspace:
 
     def _save(self, *, busy: bool) -> None:
         self._record.busy, new = busy, self._file.with_suffix(".new")
-        new.write_bytes(msgspec.json.encode(self._record))
-        replace_file(new, self._file)
+        if _read(self._file) != self._record:
+            new.write_bytes(msgspec.json.encode(self._record))
+            replace_file(new, self._file)
 
     @asynccontextmanager
     async def _step(self, what: str) -> AsyncIterator[Git]:
@@ -306,8 +307,8 @@ class Workspace:
         record, trash = self._record, self.path.with_suffix(".old")
         await asyncio.to_thread(remove_tree, trash)
         if self.path.exists():
-            await self._settle(git)
-            await self._clone.take_the_rest(git, self.path, record.branch)
+            if (await self._settle(git)).has_other_work():
+                await self._clone.take_the_rest(git, self.path, record.branch)
             replace_file(self.path, trash)  # half a tree would look like work
             await asyncio.to_thread(remove_tree, trash)
         await self._clone.forget(record.branch, record.pushed)
