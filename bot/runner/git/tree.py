@@ -7,7 +7,6 @@ why ``git add``, ``git commit`` and ``git status`` are not used.
 
 import os
 import re
-import stat
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -75,7 +74,7 @@ class Tree:
         path, data = self._own / name, text.encode(errors="surrogateescape")
         with suppress(OSError):
             found = path.lstat()
-            own = stat.S_ISREG(found.st_mode) and found.st_nlink == 1
+            own = not is_link(path) and path.is_file() and found.st_nlink == 1
             if own and found.st_size == len(data) and path.read_bytes() == data:
                 return
         remove_tree(path)

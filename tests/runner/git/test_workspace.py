@@ -332,3 +332,15 @@ async def test_an_empty_repository_says_what_to_do(origin: Origin) -> None:
     git(origin.bare, "update-ref", "-d", "refs/heads/main")
     with pytest.raises(Outage, match="has no branch main: push a first commit"):
         await origin.prepared()
+
+
+@long
+async def test_a_push_judges_again_if_the_base_has_moved(origin: Origin) -> None:
+    origin.push("main", {CI: "on: push"})
+    work = await origin.prepared()
+    write(work.path, {"b.txt": "b"})
+    assert (await work.collect()).workflows == ()
+    git(origin.bare, "update-ref", "refs/heads/main", "main~")
+    await origin.prepared(2)
+    with pytest.raises(NeedsPerson):
+        await work.push()
