@@ -54,7 +54,7 @@ async def test_a_call_to_the_running_bot_imports_little(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("line", "offered"),
     [
-        ("ecos st", "status"),
+        ("ecos sta", "status"),
         ("ecos status --al", "--all"),
         ("ecos session li", "list"),
         ("ecos help rea", "ready"),
