@@ -17,6 +17,7 @@ from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import RepoName
+from tests.runner.agents.jobs import is_running
 from tests.runner.test_attempts import ecos, endings, in_lab, start, written
 
 pytestmark = pytest.mark.long
@@ -126,11 +127,9 @@ async def test_a_second_interrupt_does_not_wait_for_the_bot(lab: Lab) -> None:
             await asyncio.sleep(0.02)
         os.kill(runner.process.pid, signal.SIGINT)
         assert await runner.process.wait() == 130
-        await lab.stage.bot.mind()
+        await lab.until(lambda: not is_running(lab.scripts.starts(item)[0].pid))
 
     assert "was not given back" not in json.dumps(runner.events)
-    with pytest.raises(ProcessLookupError):
-        os.kill(lab.scripts.starts(item)[0].pid, 0)
 
 
 @in_lab

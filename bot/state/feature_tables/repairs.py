@@ -36,7 +36,7 @@ class Request:
     """The changes that a ``reviewer`` requested in ``review``, or else ``/ecos repair`` or a conflict.
 
     ``heads``: it stands while the newest commit is one of these. Without any, no commit ends it.
-    ``written``: GitHub's time of the review.
+    ``written``: no commit up to then answers it. GitHub's time of the review, or the start of its repair.
     """
 
     key: str

@@ -69,7 +69,7 @@ def begun(
     repair = replace(
         repair,
         maker=repair.maker if call.by == TERMINAL else call.by.agent,
-        requests=tuple(_bound(r, pull, state) for r in repair.requests if r.key in handed),
+        requests=tuple(_bound(r, pull, state, now) for r in repair.requests if r.key in handed),
         handed=handed,
         attempts=repair.attempts + 1,
     )
@@ -78,11 +78,11 @@ def begun(
     return *ended, claimed, RepairBegun(item, pull), RepairNoted(pull, repair)
 
 
-def _bound(request: Request, pull: IssueId, state: State) -> Request:
-    """The next push answers it, unless that may be the push of the repair before, which is not known yet."""
-    if request.heads or (request.review and state.headed.get(pull, 0) <= request.written):
+def _bound(request: Request, pull: IssueId, state: State, now: Instant) -> Request:
+    """A push from now on answers it. That of the repair before does not, even if ecos learns of it later."""
+    if request.heads:
         return request
-    return replace(request, heads=(state.heads.get(pull, ""),))
+    return replace(request, heads=(state.heads.get(pull, ""),), written=now)
 
 
 def postponed(item: IssueId, state: State) -> tuple[Fact, ...]:
