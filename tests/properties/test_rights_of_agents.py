@@ -110,7 +110,7 @@ class World:
     def __init__(self, seed: int, side: int, harness: type[AgentHarness] = AgentHarness) -> None:
         self.case = case = CASES[seed % len(CASES)]
         self.dice, self.secret = Random(seed), Random(f"{seed} {side}")
-        self.hidden = place(case.hidden)
+        self.hidden, self.side = place(case.hidden), side
         agents = case.agent, Agent("insider", (self.hidden.repo,))
         rules = dict.fromkeys(
             ("skip_unreadable", "approve_filed", "obey_roster"), seed // len(CASES) % 2 == 1
@@ -121,6 +121,7 @@ class World:
         self.who = "eve/left" if seed % 2 else "eve"
         self.heard: list[str] = []
         self.tokens: dict[str, int] = {}
+        self.hidden_id = self.harness.id(case.hidden).repo
 
     def play(self, hidden_acts: int) -> list[str]:
         harness, dice = self.harness, self.dice
@@ -148,6 +149,7 @@ class World:
             self.as_runner()
             self.link_and_read(CHORE, (ECO, OTHER, "DevTools#162")[nth])
             harness.wait(end - harness.now)
+        self.offer_new_work()
         for one in harness.payloads()[logged:]:
             match one:
                 case Received(WorkCalled(item, _, by) as call) if by.agent == "eve":
@@ -204,6 +206,19 @@ class World:
             self.operate(END, runs.End("eve", job.token, Ending.CRASHED, 1))
         self.operate(SET, runs.Set("insider", runs.Limits(daily_attempts=9)))
         self.operate(LIST, runs.List((self.case.hidden, f"Crypt#{self.hidden.number}", CHORE)))
+
+    def offer_new_work(self) -> None:
+        """In one world a hidden issue blocks it. The rounds seldom get there: they leave little to offer."""
+        harness, end = self.harness, self.harness.now + 5 * MINUTE
+        item = harness.open("anna", "WAZAA", "A last chore", "Part of #29")
+        harness.settle()
+        name = harness.world.store.repositories[self.hidden_id].name  # it may have been renamed
+        if self.side == 0:
+            harness.open("anna", name, "A secret", f"Needed-By: {item}")
+        harness.wait(end - harness.now)
+        harness.staff(ProfileChange("eve", capacity="20"))
+        harness.staff(AssignTasks(apply=True))
+        self.ask(tools.Inbox())
 
     def operate(self, operation: Operation[Any, Any], asked: Arguments, grant: Grant = EVE) -> Any:
         end, answer = self.harness.now + 7_000, None
