@@ -241,6 +241,12 @@ FOLLOWS = (
 """A section that is drafted anew when its work is closed."""
 
 
+def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
+    """The reply comes before or after the roll-up, depending on how long ecos takes to look up ``name``."""
+    asks = says(f"/ecos status\n\nPart of {name}", 29, by="rita", after=3_000)
+    return (does("title", 29) + says("- [ ] a step (#30)\n- [x] Vault#7", 29, after=3_000) + asks,)
+
+
 @given(opened, openly, hidden, hidden, st.booleans())
 @example(Open(), ((), does("close")), (says("Depends on WAZAA#30\n\nUses WAZAA#29", 7),), (), False)
 @example(Open(), ((), does("close")), (says("Needed-By: WAZAA#30", 7),), (), False)
@@ -284,6 +290,7 @@ FOLLOWS = (
     (),
     False,
 )
+@example(Open(hidden_master=True), names_beside_a_roll_up("gerivdb/Vault#7"), (), (), False)
 def test_what_happens_in_hiding_moves_nothing_in_the_open(
     opened: Open, turns: tuple[Turn, ...], one: World, other: World, exists: bool
 ) -> None:
@@ -291,6 +298,20 @@ def test_what_happens_in_hiding_moves_nothing_in_the_open(
     second = played(opened, turns, other, exists=exists)
     for left, right in differences(first, second):
         assert left == right
+
+
+@pytest.mark.parametrize("number", [7, 8], ids=["a known item", "no such item"])
+def test_a_hidden_name_takes_the_same_calls_as_one_that_does_not_exist(number: int) -> None:
+    turns = (says(f"/ecos status gerivdb/Vault#{number}", by="rita"),)
+    for exists in (True, False):
+        journal = played(Open(), turns, (), exists=exists).world.journal
+        paths = [
+            one.path for one in journal if isinstance(one, Requested) and one.at > START + TURN
+        ]
+        assert [path for path in paths if "Vault" in path] == [
+            "/repos/gerivdb/Vault",
+            f"/repos/gerivdb/Vault/issues/{number}",
+        ]
 
 
 def test_what_follows_its_facts_is_drafted_anew() -> None:

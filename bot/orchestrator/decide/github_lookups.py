@@ -37,6 +37,7 @@ from bot.state.feature_tables.agents import bot_works_in
 from bot.state.imports import listed_until
 from bot.state.model import State, Statement
 from bot.state.slice import ALWAYS
+from bot.state.visibility import may_name
 from bot.text.mentions import Mention
 from bot.vocabulary import (
     FOREVER,
@@ -95,6 +96,9 @@ class Questions:
         self._unserved: set[IssueRef] = set()
         """The dependencies that are fetched even if they are known, since they send no webhooks."""
         self._hidden: set[RepoName] = set()
+        self._pads = inputs.fetches and not is_imported(inbound)
+        self._padding: set[IssueRef] = set()
+        """The items whose answer is not used: see :meth:`_is_padded`."""
         for one in NEEDS.rows:
             self._actors |= dict.fromkeys(one.people(inbound, state) if one.people else ())
         if isinstance(inbound, OperatorSpoke):
@@ -185,12 +189,15 @@ class Questions:
         calls = {}
         for ref in self._refs:
             installation = self._installation_for(ref)
-            if installation is not None and self._state.meant(ref.repo) is None:
+            unknown = self._state.meant(ref.repo) is None
+            if installation is not None and (unknown or self._is_padded(ref.repo)):
                 calls[ref.repo] = reader.repository_call(installation, ref.repo)
         return calls
 
     def learn_repository(self, name: RepoName, outcome: Outcome) -> None:
         """Note a repository if its current name belongs to the ecosystem: GitHub finds it by former names too."""
+        if self._state.meant(name) is not None:
+            return
         repository = reader.read_repository(outcome)
         if repository is not None and self._is_ours(repository.name):
             self._repositories[name] = repository
@@ -253,9 +260,18 @@ class Questions:
                 calls[ref] = reader.item_call(installation, IssueRef(repository.name, ref.number))
             elif ref.repo in self._repositories:  # known, but not by this name
                 self.items[ref] = ItemSeen(ref, None, repository)
+        asked = {ref.repo for ref in calls}
+        for ref in self._refs:
+            installation = self._installation_for(ref)
+            if installation is not None and ref.repo not in asked and self._is_padded(ref.repo):
+                calls[ref] = reader.item_call(installation, ref)
+                asked.add(ref.repo)
+                self._padding.add(ref)
         return calls
 
     def learn_item(self, ref: IssueRef, outcome: Outcome) -> None:
+        if ref in self._padding:
+            return
         found, repository = reader.read_item(outcome), self._repository(ref.repo)
         wanted = repository and IssueRef(repository.name.folded(), ref.number)
         stands = found and IssueRef(found.repository.folded(), found.number)
@@ -308,6 +324,15 @@ class Questions:
 
     def _is_ours(self, name: RepoName) -> bool:
         return name_lookup.is_ours(name, self._where, self._state)
+
+    def _is_padded(self, name: RepoName) -> bool:
+        """Whether ``name`` is hidden from the thread or does not exist. Either way ecos asks for the repository and
+        then an item, even if it knows the answers: else the delay of its reply would show which of the two it is.
+        """
+        if not self._pads or self._where is None or not self._is_ours(name):
+            return False
+        found = self._repository(name)
+        return found is None or not may_name(found, self._where, self._state.policy)
 
     def _is_unserved(self, name: RepoName) -> bool:
         if not self._inputs.fetches and self._is_ours(name):
