@@ -111,8 +111,8 @@ class Withdraw(Action):
 class CleanUp(Action):
     """``item`` was transferred here: remove the old roll-up by ecos, and its section in the body.
 
-    ``replies``: remove all other comments by ecos too, since nobody knows which of them may be read here; false only
-    in old logs. ``until``: GitHub's time of the transfer; younger comments were written here.
+    ``replies``: remove all other comments by ecos too, since nobody knows which of them may be read here. ``until``:
+    GitHub's time of the transfer; younger comments were written here.
     """
 
     item: IssueId

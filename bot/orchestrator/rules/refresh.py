@@ -21,6 +21,7 @@ from bot.record.inbound import (
 )
 from bot.state.model import State
 from bot.state.visibility import hidden_in
+from bot.vocabulary import Visibility
 
 
 def refresh(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
@@ -35,13 +36,10 @@ def refresh(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[A
 
 
 def _brought_along(inbound: Inbound) -> Iterator[CleanUp]:
-    """Clean up what ecos wrote on a transferred issue.
-
-    Replies from a public repository go too: ``State.spoken`` does not track them in their new thread, so they could not
-    be withdrawn when something that they name is hidden later.
-    """
+    """Clean up what ecos wrote on a transferred issue. Replies stay if the former repository was public."""
     if isinstance(inbound, ItemWritten) and inbound.moved_from is not None:
-        yield CleanUp(inbound.item.id, inbound.item.updated_at, replies=True)
+        hidden = inbound.moved_from.visibility is not Visibility.PUBLIC
+        yield CleanUp(inbound.item.id, inbound.item.updated_at, hidden)
 
 
 def _withdrawals(state: State) -> Iterator[Withdraw]:
