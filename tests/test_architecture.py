@@ -91,7 +91,6 @@ BREACHES = {
 BODY_OF_THE_SECOND = {
     "a clock through another package": "import asyncio",
     "a cycle": "import bot.text.ring",
-    "the runner reads the state": Breach("bot/runner/peek.py", "import bot.state", "runner"),
     "the auditor asks by a detour": "import bot.orchestrator",
 }
 

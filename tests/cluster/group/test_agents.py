@@ -31,7 +31,7 @@ def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
 
             async def waiting(who: str, at: str) -> "asyncio.Task[Any]":
                 call = asyncio.create_task(ecos.call("work.next", who, at, wait=600))
-                calls = group.up[at].bot.claims._backlog.waiting
+                calls = group.up[at].bot.claims.backlog.waiting
                 await group.until(lambda: calls._turns or call.done())
                 assert not call.done()
                 return call
