@@ -17,6 +17,7 @@ from bot.state.feature_tables.attempts import (
     Account,
     Attempt,
     Booking,
+    attempt_in,
     need_of,
 )
 from bot.state.model import State
@@ -116,7 +117,8 @@ class Slots:
         state, numbers = self._progress.state, dict[IssueId, int]()
         for item, attempt in self._ended:
             now = state.moved.get(item, item)
-            cost = (_attempt(now, attempt.token, state) or attempt).cost  # it may have come late
+            stored = _attempt(now, attempt.profile, attempt.token, state)
+            cost = (stored or attempt).cost  # it may have come late
             values = {} if cost is None else {"cost": cost}
             if attempt.ending not in NOT_STARTED:
                 values |= {"attempts": 1, "issues": numbers.setdefault(now, len(numbers))}
@@ -132,7 +134,7 @@ class Slots:
         for booking in now:
             if known := self._running.get(booking.token):
                 self._running[booking.token] = booking, known[1]
-            elif attempt := _attempt(booking.item, booking.token, self._progress.state):
+            elif attempt := _attempt(booking.item, profile, booking.token, self._progress.state):
                 self._begin(booking, attempt)
 
     def _begin(self, booking: Booking, attempt: Attempt) -> None:
@@ -168,7 +170,7 @@ class Slots:
         _, begun = self._running.pop(booking.token)
         runner = self._runners[profile, booking.runner]
         runner.busy, runner.seen = runner.busy - 1, self._now
-        attempt = _attempt(booking.item, booking.token, self._progress.state)
+        attempt = _attempt(booking.item, profile, booking.token, self._progress.state)
         if attempt is None or attempt.ending is None:  # its issue was deleted
             attempt = replace(begun, ending=Ending.STOPPED, time=booking.time, cost=booking.cost)
         self._time(booking.item, attempt, self._now, attempt.time)
@@ -199,9 +201,8 @@ class Slots:
         return not required or not {*required}.isdisjoint(skills)
 
 
-def _attempt(item: IssueId, token: Index, state: State) -> Attempt | None:
-    run = AGENT_RUNS.of(state).get(item)
-    return next((one for one in run.attempts if one.token == token), None) if run else None
+def _attempt(item: IssueId, profile: str, token: Index, state: State) -> Attempt | None:
+    return attempt_in(AGENT_RUNS.of(state).get(item), profile, token)
 
 
 def _is_merged(item: IssueId, state: State) -> bool:
