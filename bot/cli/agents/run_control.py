@@ -4,7 +4,6 @@ import json
 import re
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from math import isnan
 from pathlib import Path
 from typing import Any, get_args
@@ -32,7 +31,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, SET
 from bot.record.clients import Ending
 from bot.record.plain import to_plain
-from bot.runner.agents.log import printable
+from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
 from bot.system.places import state_folder
 
@@ -232,10 +231,10 @@ def logs_command(
 ) -> None:
     """Print what the agent, the set-up and the tests wrote for ITEM on this machine."""
     found = folder_of(environment, folder)
-    log, position = found.issue(_logged(found, item)).log, 0
-    _print_from(log.with_name(f"{log.name}.1"), 0)
+    log = LogReader(found.issue(_logged(found, item)).log)
     while True:
-        position = _print_from(log, position)
+        if lines := log.new_lines():
+            click.echo("\n".join(map(json.dumps, lines) if wants_json() else lines))
         if not follow:
             return
         time.sleep(0.2)
@@ -254,18 +253,6 @@ def _logged(folder: Folder, item: str) -> str:
         others = f"There are logs of {', '.join(logged[:10])}" if logged else "It has no logs"
         raise UserMistake(f"No agent has run for {item} in {folder.root}. {others}.")
     return found[0]
-
-
-def _print_from(path: Path, position: int) -> int:
-    """Returns where to go on. A file that is shorter now was begun anew."""
-    with suppress(FileNotFoundError), path.open("rb") as file:
-        position = file.seek(position if path.stat().st_size >= position else 0)
-        lines, end, _ = file.read().rpartition(b"\n")
-        if end:
-            text = printable(lines.decode(errors="replace"))
-            click.echo("\n".join(map(json.dumps, text.split("\n"))) if wants_json() else text)
-        position += len(lines + end)
-    return position
 
 
 SUBCOMMANDS = (

@@ -1,8 +1,10 @@
 """The output of an issue's programs, in a file of limited size that is safe to print."""
 
+import os
 import re
 from collections import deque
 from collections.abc import Iterable
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from bot.system.files import replace_file
@@ -20,6 +22,10 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\u
 def printable(text: str) -> str:
     """Without what a terminal would obey."""
     return _CONTROL.sub("", _ESCAPE.sub("", text).replace("\r\n", "\n").replace("\r", "\n"))
+
+
+def _older(path: Path) -> Path:
+    return path.with_name(f"{path.name}.1")
 
 
 class Log:
@@ -52,7 +58,7 @@ class Log:
     def _rotate(self) -> None:
         self._file.close()
         try:
-            replace_file(self._path, self._path.with_name(f"{self._path.name}.1"))
+            replace_file(self._path, _older(self._path))
         except PermissionError:  # on Windows, somebody is reading it
             self._path.write_bytes(b"")
         make_private(self._path)
@@ -60,3 +66,30 @@ class Log:
 
     def close(self) -> None:
         self._file.close()
+
+
+class LogReader:
+    """Follows a log through its rotations. It keeps no file open, since Windows could not rename that."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+        self._positions: dict[tuple[int, bytes], int] = {}
+        """By a file's inode and first line: a new file may get the inode of a dropped one."""
+
+    def new_lines(self) -> list[str]:
+        """The whole lines that no earlier call returned. Raises OSError."""
+        earlier, self._positions, data = self._positions, {}, b""
+        with ExitStack() as stack:
+            files = []
+            for path in (self._path, _older(self._path)):  # so a rotation in between hides no file
+                with suppress(FileNotFoundError):
+                    files.append(stack.enter_context(path.open("rb")))
+            for file in reversed(files):
+                status = os.fstat(file.fileno())
+                key = status.st_ino, file.readline()
+                known = (earlier | self._positions).get(key, 0)
+                start = file.seek(known if known <= status.st_size else 0)
+                lines, end, _ = file.read().rpartition(b"\n")
+                self._positions[key] = start + len(lines + end)
+                data += lines + end
+        return printable(data.decode(errors="replace")).split("\n")[:-1]

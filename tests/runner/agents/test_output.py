@@ -72,3 +72,19 @@ def test_a_log_keeps_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) ->
 
     kept = [path.read_text("utf-8").split() for path in sorted(tmp_path.iterdir())]
     assert kept == [["1009"], ["1006", "1007", "1008"]]
+
+
+@pytest.mark.parametrize("between", [1, 2, 3])
+def test_a_reader_gets_each_line_once_while_the_log_rotates(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, between: int
+) -> None:
+    monkeypatch.setattr(log, "HALF", 10)
+    written, reader = log.Log(tmp_path / "log"), log.LogReader(tmp_path / "log")
+    lines, read = [str(number) for number in range(1_000, 1_024)], []
+    for count, line in enumerate(lines, 1):
+        written.add(line)
+        if count % between == 0:
+            read += reader.new_lines()
+    written.close()
+
+    assert (read, reader.new_lines()) == (lines, [])
