@@ -20,6 +20,7 @@ from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import Log
 from bot.runner.description import body_of, title_of
 from bot.runner.folder import Saved, Stage
+from bot.runner.git.program import shown
 from bot.runner.git.workspace import ForeignCommits, NeedsPerson, Workspace
 from bot.runner.parts import Event, Parts
 from bot.runner.prompt import Entry
@@ -78,6 +79,7 @@ class Attempt:
         self._seconds_before, self._dollars_before = _used(job, self._files.read())
         self._stage: Stage = "prepare"
         self._ran = self._publishing = False
+        self._beat_now = asyncio.Event()
         self._stop: asyncio.Future[Result] = asyncio.get_running_loop().create_future()
 
     @property
@@ -129,6 +131,7 @@ class Attempt:
 
     def _started(self) -> None:
         self._ran = True
+        self._beat_now.set()  # the bot charges a lost runner only if it knows that the agent started
         with suppress(
             OSError
         ):  # a closed output is no fault of the agent: the next report raises it
@@ -141,7 +144,9 @@ class Attempt:
     async def _beats(self) -> None:
         renewed = time.monotonic()
         while True:
-            await asyncio.sleep(BEAT_SECONDS)
+            with suppress(TimeoutError):
+                await wait_for(self._beat_now.wait(), BEAT_SECONDS)
+            self._beat_now.clear()
             if self._stage == "agent":
                 with suppress(OSError):  # the next stage reports it
                     self._save()
@@ -283,6 +288,11 @@ class Attempt:
         """``passed_before``: the agent has done its part, and it may be on GitHub already."""
         self._begin("push" if passed_before else "judge", "testing")
         changes = await workspace.collect()
+        if changes.lfs:
+            files = shown(", ".join(changes.lfs))
+            return Result(
+                Ending.TESTS_FAILED, f"changes to Git LFS files cannot be pushed: {files}"
+            )
         same = not (changes.edited or passed_before)
         if not changes.files or (same and (self.job.turn or await self._is_closed(workspace))):
             await self._check_claim()  # it may have asked a question

@@ -27,7 +27,7 @@ class Runner:
     """``asked``: the request for work, of any slot. ``once``: end when nothing can start without a person.
 
     ``attempts``: by slot; ``None`` while it waits. ``idle``: why. ``faults``: attempts that this machine or the agent's
-    account made impossible; with ``once``, also work that still waits after such a fault.
+    account made impossible; with ``once``, also work that still waits after such a fault, and a paused profile.
     """
 
     def __init__(self, parts: Parts, asked: runs.Next, *, once: bool = False) -> None:
@@ -109,7 +109,7 @@ class Runner:
             self._reason = answer.reason
             self._parts.report(Event(event="idle", detail=answer.message))
         if finished:
-            self.faults += answer.reason == "backoff"
+            self.faults += answer.reason in ("backoff", "paused")
             self._leaving.set()
 
     async def _attempt(self, slot: int, job: runs.Job) -> None:

@@ -94,7 +94,6 @@ async def test_the_diff_and_the_tests_decide_and_not_the_exit_code(lab: Lab) -> 
         await lab.until(lambda: runner.ended, runner)
 
     assert runner.process.returncode == 0
-    assert runner.events[0]["event"] == "claimed"
     assert endings(runner, rude) == ["pull-request"]
     assert endings(runner, idle) == ["no-change", "crashed", "pull-request"]
     assert endings(runner, sloppy) == ["tests-failed", "pull-request"]

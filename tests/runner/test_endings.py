@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.features.claims.runs.limits import bookings
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, Lab, Runner, run_lab, shop
@@ -174,3 +175,52 @@ async def test_an_agent_whose_cost_is_lost_is_not_resumed_under_a_dollar_limit(l
     assert "the cost is not known. It waits for a person" in said
     assert "$2.00" in (await ecos(lab, "status"))[1]
     assert len(lab.scripts.starts(item)) == 1
+
+
+@in_lab
+async def test_once_fails_for_a_profile_that_is_paused_already(lab: Lab) -> None:
+    assert (await start(lab, "--once"))[0] == 0
+    await ecos(lab, "pause", PROFILE)
+
+    code, said = await start(lab, "--once")
+
+    assert (code, f"is paused. `ecos run resume {PROFILE}`" in said) == (1, True)
+
+
+@in_lab
+async def test_a_spare_slot_says_nothing_while_another_claims_the_only_issue(lab: Lab) -> None:
+    lab.open("api", "Add a table")
+    await lab.stage.rest()
+
+    async with lab.runner("--slots", "4") as runner:
+        await lab.until(lambda: runner.events, runner)
+
+    assert runner.events[0]["event"] == "claimed"
+
+
+@in_lab
+async def test_the_bot_hears_of_an_agent_before_the_first_regular_beat(lab: Lab) -> None:
+    """Else a runner that dies then is charged nothing."""
+    lab.scripts.set(lab.open("api", "Long"), Step(seconds=600))
+    (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
+    code = (
+        "import runpy, bot.runner.attempt as a; a.BEAT_SECONDS = 600\n"
+        "runpy.run_module('bot', run_name='__main__')"
+    )
+    where = ("--profiles", profiles, "--folder", lab.folder / "runner", "--agent", PROFILE)
+    command = (sys.executable, "-c", code, "run", *where)
+    runner = await ChildProcess(command, lab.environment()).start()
+    try:
+        await lab.until(lambda: any(one.time for one in bookings(lab.stage.run.bot.state)))
+    finally:
+        await runner.stop()
+
+
+@in_lab
+async def test_an_agent_that_changes_an_lfs_file_is_told(lab: Lab) -> None:
+    item = lab.open("api", "Add a picture")
+    attributes = {".gitattributes": "*.png filter=lfs\n"}
+    lab.scripts.set(item, Step(write={**attributes, "a.png": "big"}), Step(write={"a.png": ""}))
+    _, said = await start(lab, "--once")
+    assert "changes to Git LFS files cannot be pushed: a.png" in said
+    assert "cannot be pushed: a.png" in lab.scripts.starts(item)[1].prompt

@@ -46,6 +46,7 @@ class Changes:
     ``files`` differ from the default branch, and ``conflicts`` are those among them that still have conflict markers.
     ``unpushed``: GitHub lacks the commit. ``edited``: it lacks more than merges that the runner made.
     ``workflows``: the workflow files that a push would change, in any commit.
+    ``lfs``: changed files of Git LFS, which are only in the workspace.
     """
 
     commit: str
@@ -54,6 +55,7 @@ class Changes:
     edited: bool
     workflows: tuple[str, ...]
     conflicts: tuple[str, ...]
+    lfs: tuple[str, ...] = ()
 
 
 class Clone:

@@ -12,6 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from bot.runner.git.clone import MERGED, ORIGIN
+from bot.runner.git.pointers import lfs_contents, missing_submodules
 from bot.runner.git.program import NOTHING, Git, GitFailed, names
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
@@ -35,8 +36,11 @@ _UNFINISHED = (
 
 
 class Tree:
+    """``changed_lfs``: the changed files that :meth:`commit` left out, since they belong in Git LFS."""
+
     def __init__(self, path: Path, branch: str, git: Git) -> None:
         self._path, self._own, self._ref = path, path / ".git", f"refs/heads/{branch}"
+        self.changed_lfs: tuple[str, ...] = ()
         plain = {name: value for name, value in git.environment.items() if name in _VARIABLES}
         self._git = Git(plain, git.settings, locks=git.locks).at(
             path,
@@ -111,7 +115,11 @@ class Tree:
         listed = await git("ls-files", "-z", "--modified", "--others", "--exclude-standard")
         # Tracked names first: a file may have become a folder.
         # A submodule changes only if the agent stages it: after a merge, its checkout is behind.
-        if files := [one for one in reversed(names(listed)) if not self._is_repository(one)]:
+        files = [one for one in reversed(names(listed)) if not self._is_repository(one)]
+        lfs = await lfs_contents(git, self._path, files)
+        self.changed_lfs = tuple(sorted(name for name, changed in lfs.items() if changed))
+        kept = {*lfs, *await missing_submodules(git, self._path, files)}
+        if files := [one for one in files if one not in kept]:
             update = ("update-index", "--add", "--remove", "--replace", "-z", "--stdin")
             await git(*update, given="".join(f"{name}\0" for name in files))
         tree, commit = (await git("write-tree")).strip(), parent

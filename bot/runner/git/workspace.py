@@ -8,7 +8,7 @@ import re
 import unicodedata
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import msgspec
@@ -250,8 +250,8 @@ class Workspace:
     async def collect(self) -> Changes:
         """Commit what the agent has left, fetch the branch into the clone, and look at it there."""
         async with self._step("collect the work on") as git:
-            await self._settle(git)
-            return await self._judge()
+            tree = await self._settle(git)
+            return replace(await self._judge(), lfs=tree.changed_lfs)
 
     async def _judge(self) -> Changes:
         return await self._clone.judge(self._record.commit, self.base, self._record.pushed)

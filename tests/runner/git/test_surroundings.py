@@ -1,5 +1,6 @@
 """Workspaces beside a set-up command, submodules, and the user's own git."""
 
+from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -58,3 +59,31 @@ async def test_a_submodule_that_was_not_updated_undoes_no_upgrade(origin: Origin
     upgrade()
     await work.prepare()
     assert (await work.collect()).files == ("b.txt",)
+
+
+async def test_a_submodule_whose_empty_folder_is_gone_stays(origin: Origin) -> None:
+    git(origin.person, "init", "lib")
+    commit(origin.person / "lib", {})
+    origin.push("main", {".gitmodules": '[submodule "lib"]\npath = lib\nurl = ../lib\n'})
+    work = await origin.prepared()
+    (work.path / "lib").rmdir()
+    (work.path / "a.txt").unlink()
+    assert (await work.collect()).files == ("a.txt",)
+    git(work.path, "rm", "lib")
+    assert "lib" in (await work.collect()).files
+
+
+async def test_no_content_is_committed_in_place_of_an_lfs_pointer(origin: Origin) -> None:
+    oid = sha256(b"old").hexdigest()
+    pointer = f"version https://git-lfs.github.com/spec/v1\noid sha256:{oid}\nsize 3\n"
+    pointers = {f"art/{name}.bin": pointer for name in ("fetched", "edited", "moved")}
+    origin.push("main", {"art/.gitattributes": "*.bin filter=lfs -text\n", **pointers})
+    work = await origin.prepared()
+    write(work.path, {"art/fetched.bin": "old", "art/edited.bin": "new", "art/new.bin": "new"})
+    (work.path / "art/moved.bin").rename(work.path / "art/there.bin")
+
+    changes = await work.collect()
+
+    assert changes.files == ("art/moved.bin", "art/there.bin")
+    assert changes.lfs == ("art/edited.bin", "art/new.bin")
+    assert (work.path / "art/edited.bin").read_bytes() == b"new"
