@@ -101,10 +101,13 @@ class Refresh(Desired):
 class Withdraw(Action):
     """Delete ``comment``, written by ecos: it names something that may not be named there any more, or explains a
     mistake that was corrected.
+
+    With ``until``, delete all replies up to that time instead: they came with a transfer, which changes their ids.
     """
 
     item: IssueId
     comment: CommentId
+    until: Instant | None = None
 
 
 @kind("clean-up")

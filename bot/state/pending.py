@@ -39,6 +39,10 @@ class Own:
     details: Details = field(default_factory=Details)
 
 
+TRANSFERRED = CommentId(0)
+"""As a :class:`PostedReply`: all replies that came with a transferred issue."""
+
+
 @dataclass(frozen=True, slots=True)
 class PostedReply:
     """A reply that ecos wrote at ``at`` and may have to withdraw.

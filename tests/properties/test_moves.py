@@ -156,6 +156,11 @@ INTO_HIDING = [Step("/ecos status {}", 2, 0), Step("/ecos status {}", 1, 0), Ste
 @example((HIDDEN, HIDDEN, OPEN), BETWEEN_PRIVATE)
 @example((OPEN, OPEN, HIDDEN), INTO_HIDING)
 @example((OPEN, OPEN, OPEN), [*INTO_HIDING, Step(HIDDEN, repo=2)])
+@example(
+    (OPEN, OPEN, OPEN),
+    [Step("/ecos link {} as uses", 4, 0), Step(MOVE, 4), Step(Visibility.INTERNAL, repo=2)],
+)
+@example((OPEN, OPEN, OPEN), [Step("/ecos status {}", 5, 2), Step(MOVE, 5), Step(HIDDEN, repo=1)])
 def test_nothing_of_ecos_names_what_its_readers_may_not_see(
     visible: tuple[Visibility, ...], steps: list[Step]
 ) -> None:

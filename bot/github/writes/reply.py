@@ -6,7 +6,7 @@ https://docs.github.com/rest/issues/comments
 from bot.errors import BrokenInvariant
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
-from bot.github.writes.marker import digest, reply_marker, signed, text_of
+from bot.github.writes.marker import digest, marks_kept, reply_marker, signed, text_of
 from bot.github.writes.own_comments import (
     Found,
     Removed,
@@ -20,6 +20,7 @@ from bot.github.writes.own_comments import (
 from bot.github.writes.repetition import settle_at, slow_retry, too_soon
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.record.action import Withdraw
+from bot.vocabulary import Instant
 
 
 async def reply(task: Task) -> Result:
@@ -83,6 +84,8 @@ async def withdrawal(task: Task) -> Result:
     action = task.action
     if not isinstance(action, Withdraw):
         raise BrokenInvariant(f"{task.id} is no withdrawal")
+    if action.until is not None:
+        return await _withdraw_until(task, action.until)
     call = Call(task.installation, "DELETE", comment_path(task, action.comment))
     meaning = await ask(task, call)
     match meaning:
@@ -92,3 +95,13 @@ async def withdrawal(task: Task) -> Result:
             return Performed(meaning.status, already=True)
         case _:
             return failure(task, meaning)
+
+
+async def _withdraw_until(task: Task, until: Instant) -> Result:
+    found = await find(task, lambda mark: not marks_kept(mark), None)
+    if not isinstance(found, Found):
+        return failure(task, found)
+    removed = await remove(task, [one for one in found.comments if one.at <= until])
+    if not isinstance(removed, Removed):
+        return failure(task, removed)
+    return Performed(204, already=not removed.count)

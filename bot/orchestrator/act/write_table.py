@@ -59,6 +59,8 @@ def _reacted(action: React | Unreact, log: LogText) -> str:
 
 def _withdrawn(action: Withdraw, log: LogText) -> str:
     item = log.item(action.item)
+    if action.until is not None:
+        return f"delete the replies that came with {item}, which may name something hidden"
     return f"delete our comment {action.comment} of {item}, which does not apply any more"
 
 

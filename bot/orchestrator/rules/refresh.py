@@ -20,6 +20,7 @@ from bot.record.inbound import (
     SweepDue,
 )
 from bot.state.model import State
+from bot.state.pending import TRANSFERRED
 from bot.state.visibility import hidden_in
 from bot.vocabulary import Visibility
 
@@ -47,4 +48,7 @@ def _withdrawals(state: State) -> Iterator[Withdraw]:
     for item in sorted(state.spoken):
         if item.repo in state.repositories:
             gone = {*hidden_in(item, state), *corrected_in(item, state)}
-            yield from (Withdraw(item, comment) for comment in sorted(gone))
+            until = {
+                one.comment: one.at for one in state.spoken[item] if one.comment == TRANSFERRED
+            }
+            yield from (Withdraw(item, comment, until.get(comment)) for comment in sorted(gone))

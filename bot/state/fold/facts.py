@@ -114,6 +114,7 @@ def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -
         moves.carry(branch, fact.item, fact.moved_to, index)
     if fact.moved_to is not None and fact.carried:
         tables.carry(branch, fact.item, fact.moved_to, index)
+        moves.carry_replies(branch, fact.item, fact.moved_to, index)
     graph.remove_item(branch, fact.item, index)
 
 

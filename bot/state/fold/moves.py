@@ -10,7 +10,8 @@ from bot.frozen import replace
 from bot.record.link import Link, Origin
 from bot.state import graph, tables
 from bot.state.model import LinkRecord, Proof, State, Statement
-from bot.vocabulary import Index, IssueId, RepoId
+from bot.state.pending import TRANSFERRED, PostedReply
+from bot.vocabulary import Index, IssueId, RepoId, Visibility
 
 MOST = 5_000
 """How many transferred items are known by their old numbers."""
@@ -64,6 +65,19 @@ def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
         if moved.source != moved.target:
             _join(branch, moved, _carried(branch, link, texts, item, to), index)
     _lead(branch, item, to, index)
+
+
+def carry_replies(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
+    """Track the replies of ``item`` at ``to``, as one. Those from a hidden repository are deleted on arrival."""
+    former = branch.repositories.get(item.repo)
+    if former is None or former.snapshot.visibility is not Visibility.PUBLIC:
+        return
+    replies = branch.spoken.get(item, ())
+    names = _and(tuple(repo for one in replies for repo in one.names), item.repo)
+    titles = tuple(sorted({title for one in replies for title in one.titles}))
+    brought = PostedReply(TRANSFERRED, names, branch.recorded_at, titles)
+    branch.spoken = branch.spoken.set(to, (brought, *branch.spoken.get(to, ())))
+    graph.touch(branch, to, index)
 
 
 def _moved(link: Link, item: IssueId, to: IssueId) -> Link:
