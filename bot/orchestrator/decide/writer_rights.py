@@ -24,11 +24,15 @@ class Rights:
 
 
 async def rights_in(
-    home: Repository, writer: Actor, send: Callable[[Call], Awaitable[Outcome]]
+    home: Repository,
+    writer: Actor,
+    send: Callable[[Call], Awaitable[Outcome]],
+    *,
+    probe: bool = False,
 ) -> Rights:
     """Ask for the list of collaborators. Raises Outage.
 
-    If a scan's token may not see it, the right of one ``writer`` is asked for, to learn whether it may see any.
+    If it is refused, a scan or a ``probe`` asks for the right of one ``writer``, to learn whether any can be seen.
     """
     repository, installation = home.snapshot, home.installation
     assert installation is not None, "only what is installed is imported"
@@ -37,7 +41,7 @@ async def rights_in(
     try:
         listed = read_collaborators(outcome)
     except reader.NotOffered:
-        if not is_scan(installation):
+        if not (probe or is_scan(installation)):
             return Rights()
         outcome = await send(reader.permission_call(installation, repository.name, writer.login))
         right = reader.read_permission(outcome, writer.id, or_unknown=True)

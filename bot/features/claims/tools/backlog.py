@@ -189,7 +189,7 @@ async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.R
         "ready": await asyncio.gather(*(described(caller, rank) for rank in free[: asked.limit])),
     }
     if barriers:
-        listed["skipped"], listed["message"] = explained(caller, barriers)
+        listed["skipped"], listed["message"] = explained(backlog.screening, caller, barriers)
     return listed
 
 

@@ -109,6 +109,6 @@ class NextIssue:
             "blocked": blocked,
         }
         if barriers:
-            outcome["skipped"], advice = explained(caller, barriers)
+            outcome["skipped"], advice = explained(self._backlog.screening, caller, barriers)
             outcome["message"] += f" {advice}"
         return outcome

@@ -21,6 +21,10 @@ REMEMBERED = Duration(900_000)
 """How long lists go by the rights of authors that are known. A claim always checks them again."""
 NAMED = 3
 """Skipped issues that a message names for each barrier."""
+HIDDEN = (
+    "in a repository where GitHub does not tell ecos who has triage rights "
+    "(start `ecos serve` with a token that may push there)"
+)
 
 
 class Screening:
@@ -52,6 +56,8 @@ class Screening:
         state, rights = caller.state, self._remembered(caller, item.repo)
         if item not in state.items or approval_of(item, state):
             return False
+        if self.is_hidden(caller, item.repo):
+            return True
         for writer in (state.items[item].author, *bot_editors(item, DESCRIPTION, state)):
             if writer.bot or not writer.login:
                 outsider = not (trust_agents and is_agent(writer, item.repo, state))
@@ -61,6 +67,11 @@ class Screening:
             if outsider:
                 return True
         return False
+
+    def is_hidden(self, caller: Caller, repo: RepoId) -> bool:
+        """Whether GitHub is known to refuse to tell people's rights there, as it does to a token that may not push."""
+        rights = self._remembered(caller, repo)
+        return rights is not None and rights.others is Permission.UNKNOWN
 
     def _remembered(self, caller: Caller, repo: RepoId) -> Rights | None:
         until, rights = self._rights.get(repo, (0, None))
@@ -82,7 +93,7 @@ class Screening:
         with suppress(Outage):
             async with self._asking[repo]:
                 if (rights := self._remembered(caller, repo)) is None:
-                    rights = await rights_in(home, author, caller.access.github.send)
+                    rights = await rights_in(home, author, caller.access.github.send, probe=True)
                     self._rights[repo] = Instant(caller.ports.now() + REMEMBERED), rights
             if rights.of(author.id) is None:
                 rights.known[author.id] = await caller.access.role(author, repo)
@@ -134,7 +145,9 @@ def _refusal(caller: Caller, item: IssueId, barrier: Barrier) -> Outcome:
     return success(str(message), caller.status(item)) | {"ok": False, "reason": barrier.value}
 
 
-def explained(caller: Caller, barriers: dict[IssueId, Barrier]) -> tuple[dict[str, int], str]:
+def explained(
+    screening: Screening, caller: Caller, barriers: dict[IssueId, Barrier]
+) -> tuple[dict[str, int], str]:
     """How many ready issues each barrier keeps from the caller, and sentences on what a person can do about it."""
     counts = Counter(barriers.values())
     sentences = []
@@ -142,4 +155,7 @@ def explained(caller: Caller, barriers: dict[IssueId, Barrier]) -> tuple[dict[st
         items = [item for item, its in barriers.items() if its is barrier][:NAMED]
         first = WorkBarred(items[0], barrier, caller.holder.agent)
         sentences.append(skipped(first, counts[barrier], [*map(caller.name, items)], caller.state))
+    unread = (item for item, its in barriers.items() if its is Barrier.UNREADABLE)
+    if hidden := sum(screening.is_hidden(caller, item.repo) for item in unread):
+        sentences.append(f"{hidden} of them: {HIDDEN}.")
     return {barrier.value: count for barrier, count in counts.items()}, " ".join(sentences)

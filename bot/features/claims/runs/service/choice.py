@@ -8,13 +8,13 @@ from bot.api.caller import Caller
 from bot.features.claims.barriers import required_skills, skill_names
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.limits import Budget, Obstacle, bookings, budget_of
-from bot.features.claims.runs.service.rights import HiddenRights
 from bot.features.claims.runs.service.units import settings_of
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.repairs import repairable
+from bot.features.claims.tools.screening import HIDDEN
 from bot.messaging.events.formats import timestamp
 from bot.record.clients import MACHINE_FAULTS, Ending
-from bot.state.feature_tables.approvals import approval_of
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, need_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.text.skills import label_digest
@@ -26,8 +26,7 @@ ADVICE = {
     "no-label": "without the label {label}",
     "unapproved": "filed by an agent (`/ecos approve-text` vouches for one)",
     "unreadable": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
-    "hidden": "in a repository where GitHub does not tell ecos who has triage rights "
-    "(start `ecos serve` with a token that may push there)",
+    "hidden": HIDDEN,
     "no-skill": "in need of other skills",
     "stopped": "stopped (`/ecos release` ends that)",
     "elsewhere": "with a pull request in another repository",
@@ -42,13 +41,11 @@ ADVICE = {
 class Choice:
     """For one state: use it before the next ``await``.
 
-    ``outsiders``: for each repository, an issue that :meth:`why_nothing` took to be by a person without rights.
+    ``outsiders``: for each repository, an author whom :meth:`why_nothing` took to have no rights.
     """
 
-    def __init__(
-        self, caller: Caller, asked: types.Next, backlog: Backlog, hidden: HiddenRights
-    ) -> None:
-        self._hidden, self.outsiders = hidden, dict[RepoId, IssueId]()
+    def __init__(self, caller: Caller, asked: types.Next, backlog: Backlog) -> None:
+        self.outsiders = dict[RepoId, Actor]()
         self._caller, self._runner, self._backlog = caller, asked.runner, backlog
         self._state = caller.state
         self._running = {booking.item for booking in bookings(self._state)}
@@ -97,25 +94,18 @@ class Choice:
             return "running"
         if turn and (pull := repairable(self._caller, item)) and pull.repo != item.repo:
             return "elsewhere"
-        if self._is_hidden(item) or self._backlog.screening.is_unvouched(
-            self._caller, item, trust_agents=False
-        ):
+        if self._backlog.screening.is_unvouched(self._caller, item, trust_agents=False):
             return "unvouched"
         required = required_skills(item, self._named, state) if self.skills else None
         return "no-skill" if required and required.isdisjoint(self.skills) else None
-
-    def _is_hidden(self, item: IssueId) -> bool:
-        return bool(self._hidden.at(item.repo, self.budget.now)) and not approval_of(
-            item, self._state
-        )
 
     def _reason(self, item: IssueId, barrier: str | None) -> str:
         reason = barrier or self.why_not(item) or ""
         if reason not in ("unvouched", "unreadable"):
             return reason
         if (author := self._state.items[item].author).login and not author.bot:
-            self.outsiders[item.repo] = item
-        return "hidden" if self._is_hidden(item) else reason
+            self.outsiders[item.repo] = author
+        return "hidden" if self._backlog.screening.is_hidden(self._caller, item.repo) else reason
 
     def _retry(self, repos: Collection[RepoId | None]) -> str:
         """When the first wait after a fault ends."""

@@ -17,7 +17,6 @@ from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
 from bot.features.claims.runs.rules import claim_of, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice
 from bot.features.claims.runs.service.pulls import Conflicts, branch_of
-from bot.features.claims.runs.service.rights import HiddenRights
 from bot.features.claims.runs.service.units import left, settings_of
 from bot.features.claims.runs.texts import question
 from bot.features.claims.runs.watcher import vanished
@@ -64,24 +63,21 @@ class Starter:
     def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
         self._calls, self._backlog, self._tokens = calls, backlog, tokens
         self.conflicts = Conflicts(calls)
-        self._starting, self._hidden = Counter[str](), HiddenRights()
+        self._starting = Counter[str]()
         self.declared: dict[str, Settings] = {}
         """By profile: the limits of the runner that asked last. The log has only those of the last start."""
         self._unshown: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
         """By profile and issue: until when its repair is passed over, and why."""
 
     def _choice(self, caller: Caller, asked: types.Next) -> Choice:
-        return Choice(caller, asked, self._backlog, self._hidden)
+        return Choice(caller, asked, self._backlog)
 
     async def _why_nothing(self, caller: Caller, asked: types.Next) -> tuple[str, str]:
-        choice, now = self._choice(caller, asked), caller.ports.now()
+        choice = self._choice(caller, asked)
         why = choice.why_nothing()
-        unsure = [
-            one for one in choice.outsiders.values() if self._hidden.at(one.repo, now) is None
-        ]
-        for item in unsure:
-            await self._hidden.look(caller, item)
-        return self._choice(caller, asked).why_nothing() if unsure else why
+        for repo, author in choice.outsiders.items():
+            await self._backlog.screening.learn_right(caller, author, repo)
+        return self._choice(caller, asked).why_nothing() if choice.outsiders else why
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         """Each look has the caller's present rights."""
@@ -205,7 +201,6 @@ class Starter:
         if body.origin == "maintainer" or body.approved_by:
             return True
         await self._backlog.screening.learn_right(caller, author, item.repo)
-        await self._hidden.look(caller, item)
         return False
 
     async def _try(self, caller: Caller, asked: types.Next, item: IssueId) -> types.Job | None:
