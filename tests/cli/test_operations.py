@@ -26,6 +26,7 @@ COMMANDS: tuple[tuple[str, int, dict[str, Any]], ...] = (
 )
 
 
+@pytest.mark.long
 async def test_a_result_is_one_object_with_its_exit_code(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life, lived_in(life) as replica:
         await settled(life, replica)

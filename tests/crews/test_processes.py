@@ -49,6 +49,7 @@ def supervisor(home: Home) -> int:
 
 
 @pytest.mark.parametrize("background", [True, False])
+@pytest.mark.long
 def test_crews_run_where_a_core_has_nothing_else_to_do_unless_told_otherwise(
     background: bool, homes: Homes, tmp_path: Path
 ) -> None:

@@ -34,6 +34,7 @@ def passes(tmp_path: Path, request: pytest.FixtureRequest) -> Passes:
     return judge
 
 
+@pytest.mark.long
 def test_three_processes_outlive_their_leader(passes: Passes) -> None:
     passes(Plan("faults", ("SIGKILL",), 9))
 

@@ -75,6 +75,7 @@ def survives(harness: Sectioned, lines: int, plan: str) -> bool:
 @pytest.mark.each_choice(1)
 @pytest.mark.parametrize("replaced", [False, True], ids=["new", "replaced"])
 @pytest.mark.parametrize("plan", PLANS)
+@pytest.mark.long
 def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
     plan: str, replaced: bool
 ) -> None:

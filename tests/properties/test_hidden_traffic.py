@@ -291,6 +291,7 @@ def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
     False,
 )
 @example(Open(hidden_master=True), names_beside_a_roll_up("gerivdb/Vault#7"), (), (), False)
+@pytest.mark.long
 def test_what_happens_in_hiding_moves_nothing_in_the_open(
     opened: Open, turns: tuple[Turn, ...], one: World, other: World, exists: bool
 ) -> None:

@@ -167,6 +167,7 @@ def test_what_waits_for_a_repository_that_goes_is_given_up_and_said() -> None:
     assert harness.said("partner/Shop#5") == []
 
 
+@pytest.mark.long
 def test_a_refresh_that_is_superseded_while_it_is_begun_leaves_one_right_comment() -> None:
     """The log is slower than the next decision: a newer refresh takes over before the older one wrote."""
     for pause in range(0, 1_200, 40):

@@ -14,6 +14,8 @@ from bot.record import codec
 from bot.record.payload import Decided
 from tests.cli.played import Played
 
+pytestmark = pytest.mark.long
+
 Told = Callable[..., str]
 
 

@@ -76,6 +76,7 @@ def found(pattern: str, text: str) -> str:
     return match[match.lastindex or 0]
 
 
+@pytest.mark.long
 def test_the_ten_commands_of_the_plan(beside: Beside, tmp_path: Path) -> None:
     assert not [name for name in beside.environment if name.startswith("ECOS_")]
     with beside.started(ORCHESTRATE, output := tmp_path / "group.txt") as group:

@@ -106,6 +106,7 @@ def test_the_ecosystem_holds_to_its_last_expectation() -> None:
     assert '"level"' not in ended.stderr, "nothing is worth a warning"
 
 
+@pytest.mark.long
 def test_agents_and_people_empty_a_plan() -> None:
     ended = demo("--once", "--json", "--story", "agents")
 
@@ -176,6 +177,7 @@ def test_a_third_of_the_first_storys_expectations_is_negative() -> None:
         ("wrong-link", None, r"coordinates gerivdb/ECOYSTEM#237 rests on .* does not name it"),
     ],
 )
+@pytest.mark.long
 def test_sabotage_is_found(sabotage: str, number: str | None, finding: str) -> None:
     ended = demo("--once", "--json", "--story", "first", "--sabotage", sabotage)
 

@@ -107,6 +107,7 @@ def _outcome(harness: ReplicaHarness) -> dict[str, object]:
     }
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("user", [None, "anna"])
 @pytest.mark.parametrize("story", STORIES)
 def test_each_step_ends_as_it_does_with_webhooks(story: str, user: str | None) -> None:
