@@ -62,16 +62,18 @@ class _Scale:
 
     def __init__(self, brief: Brief) -> None:
         items = [
-            (item, keys(item.words)) for item in brief.theory if item.kind is not Theory.REFERENCE
+            (item, {*keys(item.words)})
+            for item in brief.theory
+            if item.kind is not Theory.REFERENCE
         ]
-        texts = [*(words for _, words in items), *(keys(fact.title) for fact in brief.work)]
+        texts = [*(words for _, words in items), *({*keys(fact.title)} for fact in brief.work)]
         seen = Counter(chain.from_iterable(texts))
         self.weights = {word: log(1 + len(texts) / times) for word, times in seen.items()}
         self.items = [(item, words, self._weight(words)) for item, words in items]
 
     def best(self, work: WorkFact) -> Pair | None:
         """The item most similar to ``work``; if two are equal, the task, then the first."""
-        title, body = keys(work.title), keys(work.body)
+        title, body = {*keys(work.title)}, {*keys(work.body)}
         whole = self._weight(title)
         best: Pair | None = None
         rank = (THRESHOLD, False)

@@ -4,12 +4,14 @@ For English and French at once. Do not use them to interpret a text: two words w
 """
 
 import re
+from functools import lru_cache
 from types import MappingProxyType
 
-from bot.text.relations import folded
+from bot.text.relations import folded, unaccented
 
-_NAMED = re.compile(r"(?:[a-z]+://|www\.)\S+|[\w./-]*#[0-9]+|@[\w-]+")
-_WORD = re.compile(r"[^\W_]+")
+_NAMED = re.compile(r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+")
+_WORD = re.compile(r"[\u3040-\u30ff\u3400-\u9fff]|[^\W_\u3040-\u30ff\u3400-\u9fff]{1,40}")
+"""Chinese and Japanese have no blanks, so there each character counts as a word."""
 
 
 def _listed(words: str) -> tuple[str, ...]:
@@ -74,12 +76,18 @@ COMMON = frozenset(
 """Folded words that say nothing about the topic of a text."""
 
 
-def keys(words: str) -> frozenset[str]:
-    """The keys of ``words``. References, addresses and names of people are left out."""
-    found = map(folded, _WORD.findall(_NAMED.sub(" ", words.casefold())))
-    return frozenset(
-        stem(word) for word in found if word and word not in COMMON and not word.isdigit()
-    )
+def keys(words: str) -> list[str]:
+    """The keys of ``words``, in order. References, addresses and names of people are left out."""
+    text = unaccented(words).casefold()
+    if any(sign in text for sign in ("#", "@", "://", "www.")):
+        text = _NAMED.sub(" ", text)
+    return [key for key in map(_key, _WORD.findall(text)) if key]
+
+
+@lru_cache(maxsize=20_000)
+def _key(written: str) -> str:
+    word = folded(written)
+    return "" if word in COMMON or word.isdigit() else stem(word)
 
 
 def stem(word: str) -> str:
