@@ -68,6 +68,7 @@ class Brief:
     """``target`` is the master issue, ``ref`` its name; ``visibility`` says who will read the draft.
 
     Invariant: all readers of ``target`` may see every fact (P6). ``omitted``: the number of facts beyond the limit.
+    ``text``: the whole plan. Only a split has it, and its ``theory`` is the open lines that have no work.
     """
 
     purpose: Purpose
@@ -79,6 +80,7 @@ class Brief:
     theory: tuple[TheoryFact, ...]
     work: tuple[WorkFact, ...]
     omitted: int = 0
+    text: str = ""
 
 
 class Pair(NamedTuple):

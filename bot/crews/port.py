@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Protocol
 
 from bot.crews.brief import Brief, Pair
+from bot.crews.split.types import Proposal, Question
 from bot.record.draft import CrewFault, Engine, Spent
 from bot.vocabulary import DraftId
 
@@ -36,13 +37,18 @@ async def _unrecorded(spent: Spent) -> None:
     """For a run that no budget of a day covers."""
 
 
+async def _unanswered(question: Question) -> str:
+    """For a run whose agents have no tools."""
+    return "null"
+
+
 @dataclass(frozen=True, slots=True)
 class Job:
     """``done``: the steps that were taken before, oldest first; they are not repeated.
 
     ``allowance``: what all further steps of this run may spend together. ``automatic``: nobody waits for it.
     ``book``: stores what the run has spent since its last step, with the most that its next call can cost. That call is
-    made only after this has returned.
+    made only after this has returned. ``ask``: answers the tools of a split.
     """
 
     draft: DraftId
@@ -52,19 +58,24 @@ class Job:
     automatic: bool = False
     reservation: Reservation | None = field(default=None, compare=False, repr=False)
     book: Callable[[Spent], Awaitable[None]] = field(default=_unrecorded, compare=False, repr=False)
+    ask: Callable[[Question], Awaitable[str]] = field(
+        default=_unanswered, compare=False, repr=False
+    )
 
 
 @dataclass(frozen=True, slots=True)
 class Finished:
     """``fault``: why no crew found the pairs; ``None`` if one did, or if none was needed.
 
-    ``trouble``: what went wrong, in one line for the operator; it may quote texts of anybody.
+    ``trouble``: what went wrong, in one line for the operator; it may quote texts of anybody. ``proposal``: the
+    planner's last one in a split, not verified; ``None`` if it made none.
     """
 
     pairs: tuple[Pair, ...]
     engine: Engine
     trouble: str | None = None
     fault: CrewFault | None = None
+    proposal: Proposal | None = None
 
 
 class Crews(Protocol):

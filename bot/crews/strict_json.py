@@ -20,8 +20,8 @@ TEXT_LIMIT = 1_000_000
 _SHOWN = 60
 """How much of an invalid value an error message shows, in code points."""
 _NAMES = {str: "a string", int: "a whole number", bool: "true or false", NoneType: "null"}
-_OPTIONAL = "not_planned"
-"""Stored briefs lack this key, and older workers refuse it. So it is written only where it is true."""
+_OPTIONAL = ("not_planned", "text")
+"""Stored briefs lack these keys, and older workers refuse them. So they are written only where they have a value."""
 
 Noun = TypeVar("Noun")
 
@@ -32,10 +32,7 @@ class MalformedJson(ValueError):
 
 def brief_text(brief: Brief) -> str:
     """Not escaped to ASCII, since a text full of emoji would then exceed :data:`TEXT_LIMIT`."""
-    data = asdict(brief)
-    for one in data["work"]:
-        if not one[_OPTIONAL]:
-            del one[_OPTIONAL]
+    data = asdict(brief, dict_factory=lambda row: {k: v for k, v in row if v or k not in _OPTIONAL})
     return json.dumps(data, ensure_ascii=False, separators=(",", ":"))
 
 
@@ -121,7 +118,7 @@ def _noun(kind: type[Noun], value: object, path: str) -> Noun:
     if not isinstance(value, dict):
         _refuse(path, "an object with " + ", ".join(map(_shown, names)), _shown(value))
     for name in names:
-        if name not in value and name != _OPTIONAL:
+        if name not in value and name not in _OPTIONAL:
             _refuse(path, f"the key {_shown(name)}", "none")
     for key in value:
         if key not in names:
