@@ -1,38 +1,66 @@
 """Asks a model one question: checks the budget, retries if that may help, and records or replays the answer.
 
-Retries belong here, where the budget counts them; those of providers are off.
+Retries belong here, where the budget counts them; those of providers are off. What a server refuses is left out of the
+run's further requests.
 """
 
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
+from bot.crews.llm import errors
+from bot.crews.llm.errors import CallFailed, Refusal, TooLong
+from bot.crews.llm.reading import without_thoughts
 from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import EXTRACTIVE, Model
 from bot.crews.tape import Answered, Missing, Tape
 from bot.record.draft import Spent
 
-Message = Mapping[str, str]
-"""``role`` and ``content``."""
-Ask = Callable[[Sequence[Message]], tuple[str, int, int]]
-"""Returns the answer, with the tokens of prompt and answer; 0 and 0 if the provider does not say."""
+Message = Mapping[str, Any]
+"""``role`` and ``content``, and for tools ``tool_calls`` or ``tool_call_id``."""
 
 BYTES_A_TOKEN = 3
 """Tokenizers make one token of 3 to 5 bytes of English, code or JSON; a lower number reserves more tokens."""
 PAUSE = 0.5
-"""Seconds before the second attempt; doubled before each further one."""
+"""Seconds before the second attempt, unless the server asks for more; doubled before each further one."""
 
 _REASONING = re.compile(
     r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE
 )
 """Names of models that accept neither ``temperature`` nor ``max_tokens``."""
-_REFUSAL = re.compile(
-    r"(?=.*(?:temperature|max_tokens))(?=.*(?:(?:un|not )supported|unrecogni|unknown|deprecated|permitted))",
-    re.IGNORECASE | re.DOTALL,
-)
-"""An error that says that a model does not accept one of them."""
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """``tools`` and ``schema`` are in OpenAI's format."""
+
+    messages: Sequence[Message]
+    tools: Sequence[Mapping[str, Any]] = ()
+    schema: Mapping[str, Any] | None = None
+
+    @property
+    def prompt(self) -> str:
+        """All that takes room in the context."""
+        said = [(one["role"], one["content"], *one.get("tool_calls", ())) for one in self.messages]
+        return json.dumps([*said, *self.tools])
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """One call. ``timeout``: milliseconds. ``strict_parameters``: the server refuses ``max_tokens``."""
+
+    question: Question
+    answer_tokens: int
+    timeout: int
+    temperature: int | None
+    strict_parameters: bool
+
+
+Ask = Callable[[Request], Answered]
+"""Both counts of tokens are 0 if the provider does not say them."""
 
 
 class Unanswered(Exception):
@@ -40,6 +68,14 @@ class Unanswered(Exception):
 
     The message does not: CrewAI searches it, and asks again where it finds words such as "rate limit".
     """
+
+
+class _Refused(CallFailed):
+    """A refusal that changes the next prompt, so it is recorded like an answer."""
+
+    def __init__(self, answered: Answered) -> None:
+        super().__init__(answered.text)
+        self.refusal = Refusal(answered.refused)
 
 
 @dataclass(slots=True)
@@ -55,14 +91,19 @@ class ModelClient:
     spent: Spent = Spent()
     """Since the last call of :meth:`step`."""
     failure: Exception | None = None
-    """Why a question had no answer; CrewAI's own errors are less clear."""
+    """Why the last question had no answer; CrewAI's own errors are less clear."""
+    takes_tools: bool = True
     reasons: bool = field(init=False)
-    """The model reasons before it answers: it is asked without a temperature, and may use more tokens."""
+    """The model reasons before it answers: it is asked without a temperature, and may use more tokens and time."""
+    _context: int = field(init=False)
+    _strict_parameters: bool = field(init=False)
+    _takes_schema: bool = field(init=False, default=True)
     _record: Tape | None = field(init=False)
     _replay: Tape | None = field(init=False)
 
     def __post_init__(self) -> None:
-        self.reasons = _REASONING.fullmatch(self.model.name) is not None
+        self.reasons = self._strict_parameters = bool(_REASONING.fullmatch(self.model.name))
+        self._context = self.model.context
         self._record = Tape(Path(self.model.record)) if self.model.record else None
         self._replay = Tape(Path(self.model.replay)) if self.model.replay else None
 
@@ -70,34 +111,111 @@ class ModelClient:
         spent, self.spent = self.spent, Spent()
         return spent
 
-    def answer(self, messages: Sequence[Message], ask: Ask) -> str:
-        """The model's answer. Raises :class:`Unanswered`."""
-        prompt = json.dumps([(one["role"], one["content"]) for one in messages])
-        outcome = self._once(messages, prompt, ask)
-        if not (self.reasons or isinstance(outcome, str)) and _refuses_parameters(outcome):
-            self.reasons = True
-            outcome = self._once(messages, prompt, ask)
-        for attempt in range(1, self.model.attempts):
-            if isinstance(outcome, str) or not may_pass(outcome):
-                break
-            self.sleep(PAUSE * 2 ** (attempt - 1))
-            outcome = self._once(messages, prompt, ask)
-        if isinstance(outcome, str):
+    def fits(self, text: str, beside: int = 0) -> bool:
+        """Whether a prompt of ``text`` and ``beside`` more tokens leaves room in the context for an answer."""
+        return self._fits(_tokens(json.dumps(text)) + beside)
+
+    def _fits(self, tokens: int) -> bool:
+        least = min(self.model.longest_answer(reasons=self.reasons), self._context // 4)
+        return tokens + least <= self._context
+
+    def answer(self, question: Question, ask: Ask) -> Answered:
+        """The model's answer, without its thoughts. Raises :class:`Unanswered`."""
+        outcome = self._tried(question, ask)
+        if isinstance(outcome, Answered):
+            self.failure = None
             return outcome
         # Raised here and not in an except block, since CrewAI follows an error to its cause.
         self.failure = outcome
+        if question.tools and not self.takes_tools:
+            # After these words CrewAI asks again, with the tools described in the prompt.
+            raise Unanswered("the model does not support tools")
         raise Unanswered("the model gave no answer")
 
-    def _once(self, messages: Sequence[Message], prompt: str, ask: Ask) -> str | Exception:
+    def _tried(self, question: Question, ask: Ask) -> Answered | Exception:
+        attempt, tokens = 1, _tokens(question.prompt)
+        while self._fits(tokens):
+            request = self._request(question, tokens)
+            outcome = self._once(request, ask)
+            if isinstance(outcome, Answered):
+                outcome = replace(outcome, text=without_thoughts(outcome.text))
+                if not (flaw := _incomplete(outcome, request)):
+                    return outcome
+                if self._makes_room(request, outcome, tokens):
+                    continue
+                return flaw
+            if self._adapts(request, outcome, tokens):
+                continue
+            if attempt == self.model.attempts or not errors.may_pass(outcome):
+                return outcome
+            if late := self._wait(outcome, attempt):
+                return late
+            attempt += 1
+            if attempt == self.model.attempts and errors.status_of(outcome) == 500:
+                self._takes_schema = False  # a gateway may hide why its model failed
+        return TooLong(
+            f"a prompt of about {tokens} tokens leaves no room for an answer in a context of {self._context}: "
+            "give the model a larger context, and set ECOS_LLM_CONTEXT to it"
+        )
+
+    def _request(self, question: Question, tokens: int) -> Request:
+        longest = min(self.model.longest_answer(reasons=self.reasons), self._context - tokens)
+        return Request(
+            question if self._takes_schema else replace(question, schema=None),
+            0 if self.model.name == EXTRACTIVE else longest,
+            self.budget.longest(self.model.longest_call(reasons=self.reasons)).millis,
+            None if self.reasons else 0,
+            self._strict_parameters,
+        )
+
+    def _makes_room(self, request: Request, answered: Answered, tokens: int) -> bool:
+        """After an empty or cut answer: whether another request may get a whole one."""
+        if answered.answer_tokens < request.answer_tokens and request.question.schema:
+            self._takes_schema = False  # some servers apply it to the thoughts
+            return True
+        self.reasons = True
+        return self._request(request.question, tokens).answer_tokens > request.answer_tokens
+
+    def _adapts(self, request: Request, error: Exception, tokens: int) -> bool:
+        """Note what the server refused. True if another request for the same question may do."""
+        refusal = error.refusal if isinstance(error, _Refused) else errors.refusal_in(error)
+        if refusal is Refusal.LENGTH:
+            asked, named = tokens + request.answer_tokens, errors.context_in(error)
+            self._context = named if named and named < asked else asked // 2
+        elif refusal is Refusal.PARAMETERS and not self._strict_parameters:
+            self.reasons = self._strict_parameters = True
+        elif refusal is Refusal.TOOLS and request.question.tools:
+            self.takes_tools = False
+            return False
+        elif request.question.schema and (refusal or errors.status_of(error) in (400, 422)):
+            self._takes_schema = False
+        else:
+            return False
+        return True
+
+    def _wait(self, error: Exception, attempt: int) -> Exception | None:
+        """Waiting counts as time of the model. Returns an error if the budget has less than the server asks for."""
+        asked = errors.retry_after(error)
+        left = self.budget.left.millis
+        if asked and 1000 * asked >= left:
+            return CallFailed(
+                f"the provider asks to wait {asked:.0f} s, and the budget has {left // 1000} s left"
+            )
+        start = self.clock()
+        self.sleep(min(max(asked, PAUSE * 2 ** (attempt - 1)), left / 1000))
+        self.spent += self.budget.settle(Spent(), Spent(millis=self.clock() - start))
+        return None
+
+    def _once(self, request: Request, ask: Ask) -> Answered | Exception:
+        prompt = request.question.prompt
         try:
-            reserved = self.budget.reserve(_tokens(prompt), self._longest())
+            reserved = self.budget.reserve(_tokens(prompt), request.answer_tokens)
         except Exhausted as error:
             return error
-        timeout = self.model.timeout(reasons=self.reasons)
-        self.book(self.spent + reserved + self.budget.longest(timeout))
+        self.book(self.spent + reserved + Spent(millis=request.timeout))
         start = self.clock()
         try:
-            answered = self._asked(messages, prompt, ask, start)
+            answered = self._asked(request, prompt, ask, start)
         except Exception as error:  # noqa: BLE001 providers raise errors of any type
             lost = Spent(millis=self.clock() - start)
             self.budget.settle(Spent(), lost)
@@ -105,37 +223,45 @@ class ModelClient:
             return error
         used = self.budget.used(answered.prompt_tokens, answered.answer_tokens, answered.millis)
         self.spent += self.budget.settle(reserved, used)
-        return answered.text
-
-    def _asked(self, messages: Sequence[Message], prompt: str, ask: Ask, start: int) -> Answered:
-        if self._replay:
-            return self._replay.replay(self._replay.name(self.model.name, prompt))
-        reply, *usage = ask(messages)
-        text = self.model.without_secrets(reply)
-        counted = usage if any(usage) else [_tokens(prompt), _tokens(text)]
-        answered = Answered(text, counted[0], counted[1], self.clock() - start)
-        if self._record:
-            self._record.record(self._record.name(self.model.name, prompt), answered)
         return answered
 
-    def _longest(self) -> int:
-        return (
-            0 if self.model.name == EXTRACTIVE else self.model.longest_answer(reasons=self.reasons)
+    def _asked(self, request: Request, prompt: str, ask: Ask, start: int) -> Answered:
+        if self._replay:
+            answered = self._replay.replay(self._replay.name(self.model.name, prompt))
+        else:
+            answered = replace(self._received(request, prompt, ask), millis=self.clock() - start)
+            if self._record:
+                self._record.record(self._record.name(self.model.name, prompt), answered)
+        if answered.refused:
+            raise _Refused(answered)
+        return answered
+
+    def _received(self, request: Request, prompt: str, ask: Ask) -> Answered:
+        clean = self.model.without_secrets
+        try:
+            reply = ask(request)
+        except Exception as error:
+            refusal = errors.refusal_in(error)
+            if refusal is Refusal.LENGTH or (refusal is Refusal.TOOLS and request.question.tools):
+                return Answered(one_line(error, self.model), refused=refusal)
+            raise
+        calls = [(clean(call), clean(name), clean(given)) for call, name, given in reply.calls]
+        tokens = reply.prompt_tokens, reply.answer_tokens
+        if not any(tokens):
+            tokens = (
+                _tokens(prompt),
+                min(_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1),
+            )
+        return Answered(clean(reply.text), *tokens, calls=calls)
+
+
+def _incomplete(answered: Answered, request: Request) -> CallFailed | None:
+    if answered.answer_tokens >= request.answer_tokens > 0:
+        return CallFailed(
+            f"the answer was cut off after {request.answer_tokens} tokens: "
+            "use another model, or raise ECOS_LLM_ANSWER_TOKENS and ECOS_LLM_CONTEXT"
         )
-
-
-def may_pass(error: BaseException) -> bool:
-    """Whether a retry may help: after too many requests, an error of the server, a lost connection or a timeout."""
-    if isinstance(error, Exhausted | Missing):
-        return False
-    status = getattr(error, "status_code", None)
-    if isinstance(status, int):
-        return status in (408, 429) or status >= 500
-    return isinstance(error, ConnectionError | TimeoutError)
-
-
-def _refuses_parameters(error: BaseException) -> bool:
-    return getattr(error, "status_code", None) == 400 and bool(_REFUSAL.match(str(error)))
+    return None if answered.text or answered.calls else CallFailed("the answer was empty")
 
 
 def _tokens(text: str) -> int:
@@ -144,7 +270,7 @@ def _tokens(text: str) -> int:
 
 def one_line(error: BaseException, model: Model) -> str:
     """``Type: message`` on one short line, without the secrets of ``model``."""
-    if isinstance(error, Exhausted | Missing):
+    if isinstance(error, Exhausted | Missing | CallFailed):
         return str(error)
     words = " ".join(model.without_secrets(str(error)).split())
     return f"{type(error).__name__}: {words}"[:300]

@@ -43,9 +43,13 @@ class RunBudget:
         )
         return used
 
+    @property
+    def left(self) -> Spent:
+        return self._allowance.less(self.spent)
+
     def longest(self, millis: int) -> Spent:
         """The time of a call that may take so long, as far as time is left."""
-        return Spent(millis=millis).up_to(self._allowance.less(self.spent))
+        return Spent(millis=millis).up_to(self.left)
 
     def used(self, prompt_tokens: int, answer_tokens: int, millis: int) -> Spent:
         return self._cost(prompt_tokens, answer_tokens) + Spent(millis=millis)

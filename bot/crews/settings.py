@@ -41,16 +41,18 @@ class Model:
     """``name``: ``extractive``, or ``provider/name`` as in CrewAI. ``price`` is None if the cost is not known.
 
     ``base_url`` may contain a user name and a password, which are then sent instead of the key; ``address`` is without
-    them. ``patience``: the time limit of a call. ``answer_tokens``: the maximum length of an answer. ``attempts``: how
-    often a call is tried if it fails for a temporary reason. ``record``: the folder in which every answer is stored;
-    ``replay``: the folder from which all answers are taken. The files in both contain people's texts.
+    them. ``timeout``: of one call. ``context``: the most tokens of prompt and answer together. ``answer_tokens``: the
+    maximum length of an answer. ``attempts``: how often a call is tried if it fails for a temporary reason.
+    ``record``: the folder in which every answer is stored; ``replay``: the folder from which all answers are taken. The
+    files in both contain people's texts.
     """
 
     name: str = EXTRACTIVE
     base_url: str | None = field(default=None, repr=False)
     key: str | None = field(default=None, repr=False)
     price: Price | None = None
-    patience: Duration = Duration(60_000)
+    timeout: Duration = Duration(60_000)
+    context: int = 128_000
     answer_tokens: int = 4_000
     attempts: int = 3
     record: str | None = None
@@ -60,9 +62,9 @@ class Model:
         """In tokens. A model that reasons first spends most of them on that."""
         return 4 * self.answer_tokens if reasons else self.answer_tokens
 
-    def timeout(self, *, reasons: bool) -> int:
+    def longest_call(self, *, reasons: bool) -> int:
         """Of one call, in milliseconds."""
-        return 2 * self.patience if reasons else self.patience
+        return 2 * self.timeout if reasons else self.timeout
 
     @property
     def unpriced(self) -> bool:

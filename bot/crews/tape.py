@@ -7,7 +7,8 @@ texts: only the user who runs ecos can read them, and they are not deleted when 
 import json
 import os
 from collections import Counter
-from dataclasses import asdict, dataclass
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, field
 from hashlib import sha256
 from pathlib import Path
 
@@ -17,12 +18,18 @@ from bot.system.private_files import make_private_folder, write_private
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """A model's answer and what it used: tokens of the prompt and of the answer, and milliseconds."""
+    """A model's answer and what it used: tokens of the prompt and of the answer, and milliseconds.
+
+    ``calls``: id, name and arguments of each tool to call. ``refused``: what the server refused; ``text`` is
+    then its error.
+    """
 
     text: str
-    prompt_tokens: int
-    answer_tokens: int
-    millis: int
+    prompt_tokens: int = 0
+    answer_tokens: int = 0
+    millis: int = 0
+    calls: Sequence[Sequence[str]] = field(default_factory=list)
+    refused: str = ""
 
 
 class Missing(Exception):

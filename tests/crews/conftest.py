@@ -95,7 +95,7 @@ def _provider() -> Iterator[Provider]:
 
 @pytest.fixture(scope="session")
 def _asking_home(homes: Homes, python: Path, _provider: Provider) -> Home:
-    model = Model("openai/fake", _provider.url, key="k-e-y", patience=DAY, attempts=2)
+    model = Model("openai/fake", _provider.url, key="k-e-y", timeout=DAY, attempts=2)
     return homes.build(CrewSettings(python, model, environment=(("PATH", "/usr/bin:/bin"),)))
 
 

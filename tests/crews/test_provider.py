@@ -45,7 +45,6 @@ def test_a_crew_of_two_finds_pairs(asking: Home, provider: Provider) -> None:
 
 
 LIMITED = b'{"error": {"message": "Rate limit reached: too many requests"}}'
-TOO_LONG = b'{"error": {"message": "This model\'s maximum context length is 8192 tokens"}}'
 """CrewAI asks again when an error has such words."""
 
 
@@ -55,7 +54,6 @@ TOO_LONG = b'{"error": {"message": "This model\'s maximum context length is 8192
         (lambda _: Reply(500, b"{}"), "matching: InternalServerError", 2),
         (lambda _: Reply(429, b"{}"), "matching: RateLimitError", 2),
         (lambda _: Reply(429, LIMITED), "matching: RateLimitError", 2),
-        (lambda _: Reply(400, TOO_LONG), "matching: LLMContextLength", 1),
         (lambda _: Reply(401, b"{}"), "matching: AuthenticationError", 1),
         (html, "matching: AttributeError", 1),
         (lambda _: Reply(body=b"{not JSON"), "matching: ", 1),
@@ -67,7 +65,6 @@ TOO_LONG = b'{"error": {"message": "This model\'s maximum context length is 8192
         "500",
         "429",
         "429 in words",
-        "too long",
         "401",
         "HTML",
         "no JSON",
@@ -97,7 +94,7 @@ def test_a_call_that_hangs_is_given_up_and_tried_again(
     homes: Homes, asking: Home, provider: Provider
 ) -> None:
     provider.behaviour = provider.hang
-    model = replace(asking.crew_settings.model, patience=Duration(1_000))
+    model = replace(asking.crew_settings.model, timeout=Duration(1_000))
 
     finished = homes.build(replace(asking.crew_settings, model=model)).run(job())
 
@@ -139,21 +136,21 @@ def test_a_model_that_refuses_parameters_is_asked_without_them(
 
     assert finished.engine is Engine.CREW
     assert len(provider.asked) == 3, "the second agent knows what the first one learned"
-    assert [sorted(one.keys() - {"model"}) for one in provider.settings] == [
+    assert [sorted(one.keys() - {"model", "response_format"}) for one in provider.settings] == [
         ["max_tokens", "temperature"],
         ["max_completion_tokens"],
         ["max_completion_tokens"],
     ]
 
 
-@pytest.mark.parametrize(
-    "words", ["the prompt is too long", "max_tokens is too large: this model supports at most 2048"]
-)
-def test_another_400_is_not_asked_again(asking: Home, provider: Provider, words: str) -> None:
+def test_another_400_is_asked_once_more_without_the_schema(
+    asking: Home, provider: Provider
+) -> None:
+    words = "max_tokens is too large: this model supports at most 2048"
     provider.behaviour = lambda _: Reply(400, json.dumps({"error": {"message": words}}).encode())
 
     assert words in str(asking.run(job()).trouble)
-    assert len(provider.asked) == 1
+    assert ["response_format" in one for one in provider.settings] == [True, False]
 
 
 def test_a_wrong_answer_is_handed_back_with_the_reason_and_all_it_needs(

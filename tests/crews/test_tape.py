@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.model_client import ModelClient, Unanswered
+from bot.crews.model_client import ModelClient, Question, Unanswered
 from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import UNBOUNDED, CrewSettings, Model, Price
 from bot.crews.tape import Answered, Missing, Tape
@@ -14,7 +14,7 @@ from tests.crews.conftest import Homes
 from tests.crews.provider import Provider, well
 from tests.crews.roadmap import AMPLE, job
 
-PROMPT = [{"role": "user", "content": "How far?"}]
+PROMPT = Question([{"role": "user", "content": "How far?"}])
 
 
 @pytest.mark.long
@@ -83,7 +83,7 @@ def test_each_try_is_booked_before_it_is_made() -> None:
     here.book = booked.append
     seen: list[int] = []
 
-    def away(messages: object) -> tuple[str, int, int]:
+    def away(messages: object) -> Answered:
         seen.append(booked[-1].calls)
         raise Away
 
@@ -92,14 +92,14 @@ def test_each_try_is_booked_before_it_is_made() -> None:
 
     assert seen == [1, 2, 3]
     assert booked[-1].tokens == here.spent.tokens
-    assert booked[-1].millis == here.model.patience
+    assert booked[-1].millis == here.model.timeout
 
 
 def test_what_may_pass_is_tried_again_after_growing_pauses_and_stays_paid() -> None:
     clock, budget = Clock(), RunBudget(AMPLE, None)
     here = client(budget, clock)
 
-    def away(messages: object) -> tuple[str, int, int]:
+    def away(messages: object) -> Answered:
         clock.now += 10
         raise Away("try\nlater")
 
@@ -136,7 +136,7 @@ def test_models_that_take_no_temperature_are_known_by_name(name: str, reasons: b
 def test_what_will_not_pass_is_not_tried_again() -> None:
     clock = Clock()
 
-    def broken(messages: object) -> tuple[str, int, int]:
+    def broken(messages: object) -> Answered:
         raise AttributeError("no choices")
 
     with pytest.raises(Unanswered):
@@ -149,7 +149,7 @@ def test_what_was_used_is_paid_and_not_what_was_reserved() -> None:
     budget = RunBudget(AMPLE, Price(2_000_000, 10_000_000))
     here = client(budget, Clock())
 
-    here.answer(PROMPT, lambda messages: ("done", 1_000, 100))
+    here.answer(PROMPT, lambda messages: Answered("done", 1_000, 100))
 
     assert budget.spent == Spent(calls=1, tokens=1_100, millis=0, micros=3_000)
     assert here.step() == budget.spent
@@ -159,7 +159,7 @@ def test_what_was_used_is_paid_and_not_what_was_reserved() -> None:
 def test_a_provider_that_does_not_count_is_counted_for() -> None:
     budget = RunBudget(AMPLE, None)
 
-    client(budget, Clock()).answer(PROMPT, lambda messages: ("done " * 60, 0, 0))
+    client(budget, Clock()).answer(PROMPT, lambda messages: Answered("done " * 60))
 
     assert budget.spent.tokens > 100
 

@@ -37,7 +37,7 @@ def deadlines(setup: Setup) -> Iterator[Finding]:
 
 
 def _model_retries(crews: CrewSettings) -> Iterator[Finding]:
-    tries, each = crews.model.attempts, crews.model.patience // 1000
+    tries, each = crews.model.attempts, crews.model.timeout // 1000
     calling, pauses = (tries - 1) * each, PAUSE * (2 ** (tries - 1) - 1)
     retries = f"A call to the model gets {tries} tries of {each} s"
     if crews.deadline / 1000 <= calling + pauses:

@@ -1,0 +1,96 @@
+"""What a provider's error means. Servers share no codes for most of this, so their messages are read."""
+
+import re
+from collections.abc import Iterator
+from email.utils import parsedate_to_datetime
+from enum import StrEnum
+from math import isfinite
+
+
+class CallFailed(Exception):
+    """A failure in ecos's own words: the message is one line for people."""
+
+
+class TooLong(CallFailed):
+    """The prompt does not fit the model's context. A shorter one may."""
+
+
+class Refusal(StrEnum):
+    """The part of a request that a server does not accept."""
+
+    LENGTH = "length"
+    TOOLS = "tools"
+    SCHEMA = "schema"
+    PARAMETERS = "parameters"
+    """``temperature`` or ``max_tokens``."""
+
+
+_WORDS = {
+    Refusal.LENGTH: r"context[ _](?:length|size|window|limit)|(?:prompt|input) is too long|input token count",
+    Refusal.PARAMETERS: (
+        r"^(?=.*(?:temperature|max_tokens))(?=.*(?:(?:un|not )support|unrecogni|unknown|deprecated|permitted))"
+    ),
+    Refusal.TOOLS: r"\btools\b|tool[ _-](?:call|choice|use)|function[ _]?call",
+    Refusal.SCHEMA: r"response_format|schema|grammar|structured output",
+}
+_CONTEXT = re.compile(
+    r"(?:context (?:length|size|window)(?: is| of only| of)?|n_ctx['\"]?:|tokens >) \(?([0-9]{3,9})\b",
+    re.IGNORECASE,
+)
+
+
+def status_of(error: BaseException) -> int | None:
+    codes = (getattr(one, "status_code", None) for one in _causes(error))
+    return next((code for code in codes if isinstance(code, int)), None)
+
+
+def refusal_in(error: BaseException) -> Refusal | None:
+    """llama.cpp and some gateways refuse with status 500, and OpenRouter with 404."""
+    status = status_of(error)
+    if status == 413:
+        return Refusal.LENGTH
+    if status not in (400, 404, 422, 500, 501):
+        return None
+    text, flags = " ".join(map(str, _causes(error)))[:4_000], re.IGNORECASE | re.DOTALL
+    return next((kind for kind, words in _WORDS.items() if re.search(words, text, flags)), None)
+
+
+def context_in(error: BaseException) -> int | None:
+    """The size of the model's context in tokens, if the error names it."""
+    found = _CONTEXT.search(str(error))
+    return int(found[1]) if found else None
+
+
+def may_pass(error: BaseException) -> bool:
+    """Whether a retry may help: after too many requests, an error of the server, a lost connection or a timeout."""
+    if status := status_of(error):
+        return status in (408, 429) or status >= 500
+    names = {type(one).__name__ for one in _causes(error)}
+    return isinstance(error, ConnectionError | TimeoutError) or bool(
+        names & {"APIConnectionError", "APITimeoutError"}
+    )
+
+
+def retry_after(error: BaseException) -> float:
+    """The seconds that ``Retry-After`` asks for; 0 without it. A date is compared with the server's own ``Date``."""
+    found = (getattr(getattr(one, "response", None), "headers", None) for one in _causes(error))
+    headers: dict[str, str] = next(filter(None, found), {})
+    text = headers.get("retry-after", "")
+    try:
+        seconds = float(text)
+    except ValueError:
+        try:
+            later, now = map(parsedate_to_datetime, (text, headers.get("date", "")))
+            seconds = (later - now).total_seconds()
+        except (ValueError, TypeError):
+            return 0
+    return max(0, seconds) if isfinite(seconds) else 0
+
+
+def _causes(error: BaseException | None) -> Iterator[BaseException]:
+    """CrewAI wraps some errors, and makes others their own cause."""
+    seen = set()
+    while error is not None and id(error) not in seen:
+        seen.add(id(error))
+        yield error
+        error = error.__cause__ or error.__context__
