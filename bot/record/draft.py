@@ -9,7 +9,7 @@ from bot.vocabulary import DraftId, IssueId, TextId
 
 
 class Purpose(StrEnum):
-    """What a draft is for. Each purpose has its own section in the issue, named like its value."""
+    """What a draft is for. Most purposes have their own section in the issue, named like their value."""
 
     LINK_THEORY = "link-theory"
     """Which linked work does which parts of a master issue's plan."""
@@ -20,6 +20,17 @@ class Purpose(StrEnum):
     SUMMARY = "summary"
     CHANGELOG = "changelog"
     BIBLIOGRAPHY = "bibliography"
+
+
+SECTION_PURPOSES = (
+    Purpose.LINK_THEORY,
+    Purpose.FINDINGS,
+    Purpose.UPDATES,
+    Purpose.SUMMARY,
+    Purpose.CHANGELOG,
+    Purpose.BIBLIOGRAPHY,
+)
+"""The purposes whose approved draft becomes a section."""
 
 
 class Engine(StrEnum):

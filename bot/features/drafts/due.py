@@ -6,7 +6,8 @@ from operator import itemgetter
 from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, SectionEnd, SectionEnded
 from bot.features.drafts.handlers import is_stale
-from bot.features.drafts.table import OPEN, SECTIONS, seen_at
+from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.table import OPEN, SECTIONS, Draft, seen_at
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Refresh, Withdraw
@@ -15,7 +16,7 @@ from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, Re
 from bot.state import table
 from bot.state.model import State
 from bot.state.visibility import may_know
-from bot.vocabulary import IssueId, TextId
+from bot.vocabulary import DraftId, IssueId, TextId
 
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
@@ -26,7 +27,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     moving = isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred))
     if not (rewritten or moving or changes.again) and known.tables is after.tables:
         return
-    for purpose in Purpose:
+    for purpose in SECTIONS:
         affected = _affected(purpose, changes, rewritten)
         if moving:
             affected += _telling_too_much(purpose, after)
@@ -49,9 +50,14 @@ def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator
         if ended.comment and ((unedited and waits) or (ended.quotes and is_stale(name, before))):
             yield Withdraw(ended.item, ended.comment)
         elif place is not None:
-            section = SECTIONS[ended.purpose].of(after).get(ended.item)
-            approved = section is not None and section.draft == name
-            yield CloseProposal(place, name, ended.purpose, approved)
+            yield CloseProposal(place, name, ended.purpose, _was_approved(name, ended, after))
+
+
+def _was_approved(name: DraftId, ended: Draft, state: State) -> bool:
+    if (effect := PURPOSES[ended.purpose].effect) is not None:
+        return effect.latest(ended.item, state) == name
+    section = SECTIONS[ended.purpose].of(state).get(ended.item)
+    return section is not None and section.draft == name
 
 
 def _affected(purpose: Purpose, changes: Changes, rewritten: list[IssueId]) -> list[IssueId]:

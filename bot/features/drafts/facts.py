@@ -5,7 +5,7 @@ from enum import StrEnum
 from bot.frozen import dataclass
 from bot.record.action import Aspect
 from bot.record.detail import Detail, Ended
-from bot.record.draft import CrewFault, Engine, Purpose, Spent
+from bot.record.draft import SECTION_PURPOSES, CrewFault, Engine, Purpose, Spent
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
@@ -14,7 +14,7 @@ from bot.record.session import SessionId
 from bot.record.text import Span
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
-ASPECTS = {purpose: Aspect(purpose.value) for purpose in Purpose}
+ASPECTS = {purpose: Aspect(purpose.value) for purpose in SECTION_PURPOSES}
 """The sections in an issue's body that approved drafts become."""
 THEORY = ASPECTS[Purpose.LINK_THEORY]
 

@@ -120,9 +120,12 @@ def _draft(branch: State, fact: Drafted, index: Index, now: Instant) -> None:
 
 
 def _approve(branch: State, fact: DraftApproved, index: Index, now: Instant) -> None:
-    """The draft becomes the section of its item."""
+    """The draft becomes the section of its item, if its purpose has one."""
     known = OPEN.of(branch).get(fact.draft)
     if known is None:
+        return
+    OPEN.drop(branch, fact.draft, index)
+    if known.purpose not in SECTIONS:
         return
     before = SECTIONS[known.purpose].of(branch).get(known.item)
     kept = before.auto if before is not None else None
@@ -142,7 +145,6 @@ def _approve(branch: State, fact: DraftApproved, index: Index, now: Instant) -> 
     SECTIONS[known.purpose].put(branch, known.item, section, index)
     if section.by_hand:
         _forget_written(branch, known.item, ASPECTS[known.purpose])
-    OPEN.drop(branch, fact.draft, index)
 
 
 def _forget_written(branch: State, item: IssueId, aspect: Aspect) -> None:

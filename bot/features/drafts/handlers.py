@@ -47,7 +47,7 @@ from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance
-from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.feature_tables.sessions import sessions_at
 from bot.state.model import State
@@ -130,10 +130,10 @@ def _approve(command: Approve, speaker: Speaker, situation: Situation) -> Answer
     found = _meant(command.draft, speaker, situation.known)
     if isinstance(found, MistakeNoted):
         return Answer(found)
-    facts, ending = verdict(found, speaker.provenance, speaker.at, situation)
-    unfit = unshown(found, speaker.at, situation) if ending is None else None
-    if unfit is not None:
-        return Answer(unfit)
+    outcome = verdict(found, speaker.provenance, speaker.at, situation)
+    if isinstance(outcome, Message):
+        return Answer(outcome)
+    facts, ending = outcome
     draft = OPEN.of(situation.known)[found]
     return Answer(DraftSettled(draft.item, found, ending, draft.purpose), facts)
 
@@ -153,16 +153,20 @@ def _list(command: Drafts, speaker: Speaker, situation: Situation) -> Answer:
 
 def verdict(
     name: DraftId, by: Provenance, at: Instant, situation: Situation
-) -> tuple[tuple[Fact, ...], Ending | None]:
-    """The result of an approval: the draft is approved, unless it is out of date."""
+) -> tuple[tuple[Fact, ...], Ending | None] | Message:
+    """The result of an approval: the draft is approved, or ends as out of date, or stays open with a message."""
     draft = OPEN.of(situation.known)[name]
     assert draft.body is not None, "only what is drafted is judged"
     if is_stale(name, situation):
         return (DraftEnded(name, Ending.STALE, by),), Ending.STALE
-    return (DraftApproved(name, draft.body, by, at),), None
+    if (unfit := _unshown(name, at, situation)) is not None:
+        return unfit
+    approved, effect = DraftApproved(name, draft.body, by, at), PURPOSES[draft.purpose].effect
+    more = effect.approve(approved, situation) if effect else ()
+    return more if isinstance(more, Message) else ((approved, *more), None)
 
 
-def unshown(name: DraftId, at: Instant, situation: Situation) -> MistakeNoted | None:
+def _unshown(name: DraftId, at: Instant, situation: Situation) -> MistakeNoted | None:
     """Why an approval ``at`` a time is invalid, if it is: it applies only to what the proposal showed then.
 
     GitHub's times are whole seconds, so within one second the order is unknown.
@@ -221,5 +225,5 @@ def _take_back(purpose: Purpose, act: Act, speaker: Speaker, situation: Situatio
 
 REVERSALS = tuple(
     Reversal(partial(_written, purpose), partial(_take_back, purpose), needed=JUDGING)
-    for purpose in Purpose
+    for purpose in SECTIONS
 )

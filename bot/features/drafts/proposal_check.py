@@ -95,7 +95,7 @@ def seen(
     stands = words_in(shown.body)
     if same(stands, words):
         assert stands is not None
-        flaw = misfit(stands, people, ASPECTS[draft.purpose])
+        flaw = misfit(stands, people, ASPECTS[draft.purpose]) if draft.purpose in ASPECTS else None
         return ProposalSeen(name, draft.body, shown.since, shown.edited, flaw)
     flaw = flaw_of(stands) if stands is not None else None
     return ProposalSeen(name, None, shown.since, shown.edited, flaw)

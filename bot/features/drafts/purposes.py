@@ -7,14 +7,31 @@ in the macros ``section_name`` and ``stale``.
 from collections.abc import Callable
 
 from bot.features.drafts import quoting, stamps
+from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import DraftWriter
 from bot.features.drafts.writers.findings_writer import FindingsWriter
 from bot.features.drafts.writers.papers_writer import PapersWriter
 from bot.frozen import dataclass
+from bot.orchestrator.inputs.situation import Situation
 from bot.record.draft import Purpose
+from bot.record.fact import Fact
+from bot.record.message import Message
 from bot.state.model import State
+from bot.vocabulary import DraftId, IssueId
+
+
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """What approving does, for a purpose without a section.
+
+    ``approve``: the facts that follow ``DraftApproved``, or a message that says why the draft stays open. ``latest``:
+    the draft that was approved last at an item.
+    """
+
+    approve: Callable[[DraftApproved, Situation], tuple[Fact, ...] | Message]
+    latest: Callable[[IssueId, State], DraftId | None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +46,7 @@ class PurposeRow:
     undo: str
     updated: bool = False
     of_sessions: bool = False
+    effect: Effect | None = None
 
 
 PURPOSES = {

@@ -217,10 +217,10 @@ def _judged(judged: DraftJudged, situation: Situation) -> Decision:
     by = Provenance(judged.by.id, judged.by.login, right)
     if not judged.approves:
         return Decision((DraftEnded(judged.draft, Ending.REJECTED, by),)) + _seen(judged, situation)
-    facts, ending = handlers.verdict(judged.draft, by, judged.at, situation)
-    unfit = handlers.unshown(judged.draft, judged.at, situation) if ending is None else None
-    if unfit is not None:
-        return _replying(judged.item, unfit, situation)
+    outcome = handlers.verdict(judged.draft, by, judged.at, situation)
+    if isinstance(outcome, Message):
+        return _replying(judged.item, outcome, situation)
+    facts, ending = outcome
     if ending is None:
         return Decision(facts) + _seen(judged, situation)
     purpose = OPEN.of(situation.known)[judged.draft].purpose

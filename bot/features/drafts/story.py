@@ -27,7 +27,7 @@ from bot.log.history import Reading
 from bot.orchestrator.say.log_text import LogText, Trace, Traced, when, who
 from bot.orchestrator.why.cause_history import Event, life_of, took_hold
 from bot.record import codec
-from bot.record.action import ActionId, Refresh, action_id
+from bot.record.action import ActionId, Aspect, Refresh, action_id
 from bot.record.draft import Spent
 from bot.record.entry import Entry
 from bot.record.payload import Decided, Done
@@ -78,7 +78,7 @@ def _moments(history: Reading) -> Iterator[Moment]:
             case Decided():
                 for one in _found(Event(entry, payload), payload, sections, history):
                     if isinstance(one.what, DraftAsked):
-                        sections[one.what.draft] = Refresh(one.item, ASPECTS[one.what.purpose])
+                        sections[one.what.draft] = Refresh(one.item, Aspect(one.what.purpose))
                     if isinstance(one.what, DraftApproved):
                         approved.append((entry.index, sections[one.what.draft], one.what.draft))
                     yield one

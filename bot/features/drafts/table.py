@@ -89,7 +89,7 @@ _NAMES = {Purpose.LINK_THEORY: "sections"}
 """The tables that are not named like their purpose."""
 SECTIONS = {
     purpose: FeatureTable(_NAMES.get(purpose, purpose.value), IssueId, Section, moved=_moved)
-    for purpose in Purpose
+    for purpose in ASPECTS
 }
 THEORIES = SECTIONS[Purpose.LINK_THEORY]
 
@@ -138,6 +138,8 @@ def proposal_in(item: IssueId, comment: int, state: State) -> DraftId | None:
 
 def is_theirs(item: IssueId, purpose: Purpose, state: State) -> bool:
     """Whether a person edited or removed the section, or edited its proposal: then ecos does not replace the text."""
+    if purpose not in SECTIONS:
+        return False
     own, section = state.own.get((item, ASPECTS[purpose])), SECTIONS[purpose].of(state).get(item)
     edited = section is not None and section.engine is Engine.PERSON
     return edited or (own is not None and SectionEnded(SectionEnd.THEIRS) in own.details)

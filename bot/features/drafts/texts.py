@@ -150,7 +150,7 @@ def _origin(item: IssueId, purpose: Purpose, audience: Audience) -> Iterator[str
 def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
     """Where its sections come from, and which drafts await approval."""
     say = TEXTS[audience.language]
-    for purpose in Purpose:
+    for purpose in SECTIONS:
         yield from _origin(item, purpose, audience)
     for name, draft in _by_time(audience):
         if draft.item == item and draft.is_update:

@@ -72,7 +72,7 @@ def _describe(action: Refresh, log: LogText) -> str:
     return f"update the {PURPOSES[Purpose(action.aspect)].undo} of {log.item(action.item)}"
 
 
-KEPT = tuple(Kept(ASPECTS[purpose], _stands, body=SECTIONS[purpose]) for purpose in Purpose)
+KEPT = tuple(Kept(ASPECTS[purpose], _stands, body=SECTIONS[purpose]) for purpose in SECTIONS)
 
 _WRITE = WriteKind(
     action=Refresh,
