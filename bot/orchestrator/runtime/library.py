@@ -22,12 +22,16 @@ _FILLER = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class Paper:
-    """``id``: a DOI in lower case or an arXiv id. ``years``: of each edition that is known, the main one first."""
+    """``id``: a DOI in lower case or an arXiv id. ``years``: of each edition that is known, the main one first.
+
+    ``agency``: who registered the DOI, if nothing else is known of it.
+    """
 
     id: str
     title: str
     authors: tuple[str, ...] = ()
     years: tuple[int, ...] = ()
+    agency: str = ""
 
     @property
     def link(self) -> str | None:
@@ -60,7 +64,10 @@ INTERVALS = {Service.CROSSREF: 1.0, Service.ARXIV: 3.0}
 
 @dataclass(frozen=True, slots=True)
 class Query:
-    """One request: for an ``id``, for a ``title`` with ``authors``, or for a ``page`` about a ``domain``."""
+    """One request: for an ``id``, for a ``title`` with ``authors``, or for a ``page`` about a ``domain``.
+
+    arXiv takes several ids, separated by commas. ``agency``: it asks only who registered the DOI.
+    """
 
     service: Service
     id: str = ""
@@ -68,6 +75,7 @@ class Query:
     authors: tuple[str, ...] = ()
     domain: str = ""
     page: int = 0
+    agency: bool = False
 
 
 class ServiceUnavailable(Outage):
@@ -78,8 +86,12 @@ class ServiceUnavailable(Outage):
         self.wait = wait
 
 
+class IdRefused(Exception):
+    """arXiv says that one of the ids is malformed, and so answers for none of them."""
+
+
 Ask = Callable[[Query], Awaitable[tuple[Paper, ...]]]
-"""Raises ServiceUnavailable."""
+"""Raises ServiceUnavailable or IdRefused."""
 
 
 async def _absent(query: Query) -> tuple[Paper, ...]:

@@ -28,7 +28,7 @@ async def bibliography(
 ) -> Bibliography:
     """Check the references in ``text``, and suggest papers if there is a ``domain``."""
     survey, written, say = Survey(library.ask), references(text), TEXTS[language]
-    checked = [await survey.check(one) for one in written[:REFERENCE_LIMIT]]
+    checked = await survey.check_all(written[:REFERENCE_LIMIT])
     rest = [Checked(one, Verdict.NOT_CHECKED) for one in written[REFERENCE_LIMIT:]]
     new = await survey.suggest(domain, checked + rest) if domain else []
     rows = [
@@ -37,6 +37,7 @@ async def bibliography(
             written=_written(one.reference),
             paper=one.paper and _paper(one.paper),
             differs=one.differs,
+            agency=Markdown(_code(one.paper.agency, 60)) if one.paper else "",
         )
         for one in checked
     ]
@@ -73,5 +74,6 @@ def _written(one: Reference) -> Markdown:
 
 
 def _paper(one: Paper) -> Markdown:
-    link = f" ([{quoted(one.id)}]({one.link}))" if one.link else ""
-    return Markdown(_cited(one.title, one.authors, next(iter(one.years), None)) + link)
+    cited = _cited(one.title, one.authors, next(iter(one.years), None))
+    link = f"[{quoted(one.id)}]({one.link})" if one.link else ""
+    return Markdown(f"{cited} ({link})" if cited and link else cited or link)

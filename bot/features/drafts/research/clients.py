@@ -18,6 +18,7 @@ from habanero import Crossref
 from bot.config.research import ResearchSettings
 from bot.orchestrator.runtime.library import (
     PAGE,
+    IdRefused,
     Paper,
     Query,
     Service,
@@ -35,9 +36,11 @@ _FACE = re.compile(r"</?(?:i|b|u|em|strong|sub|sup|scp|tt|mml:\w+)\b[^<>]*>")
 
 
 def fetch(query: Query, settings: ResearchSettings) -> tuple[Paper, ...]:
-    """Raises ServiceUnavailable."""
+    """Raises ServiceUnavailable or IdRefused."""
     try:
         return tuple((_arxiv if query.service is Service.ARXIV else _crossref)(query, settings))
+    except IdRefused:
+        raise
     except Exception as error:  # noqa: BLE001 the clients raise errors of many types for odd answers
         response = _response(error)
         if response is None:
@@ -71,8 +74,10 @@ class _Session(requests.Session):
 
     def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:
         response = super().send(request, **options | {"timeout": self.timeout})
-        response.raise_for_status()
         feed = response.content.rstrip()
+        if re.search(rb"<id>[^<]*/api/errors#incorrect_id", feed):
+            raise IdRefused
+        response.raise_for_status()
         if not feed.endswith(b"</feed>") or re.search(rb"<id>[^<]*/api/errors", feed):
             raise ValueError("no feed of papers")
         return response
@@ -89,16 +94,17 @@ def _arxiv(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
         terms = f'ti:"{" ".join(words(query.title))}" OR {near}'
     elif not query.id:
         return
-    client = arxiv.Client(PAGE, num_retries=0)
+    ids = query.id.split(",") if query.id else []
+    start, size = query.page * PAGE, max(PAGE, len(ids))
+    client = arxiv.Client(size, num_retries=0)
     client.query_url_format = settings.arxiv + "?{}"
-    start = query.page * PAGE
-    search = arxiv.Search(terms, [query.id] if query.id else [], start + PAGE)
+    search = arxiv.Search(terms, ids, start + size)
     with _Session() as session:
         session.timeout, client._session = settings.timeout, session  # noqa: SLF001 see _Session
         for one in client.results(search, start):
             later = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{one.journal_ref} {one.comment}")
             yield Paper(
-                re.sub(r"v[0-9]+$", "", one.get_short_id()),
+                re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", one.get_short_id()),
                 _line(one.title, 300),
                 tuple(_line(author.name, 60) for author in one.authors[:50]),
                 (one.published.year, one.updated.year, *map(int, later)),
@@ -108,6 +114,10 @@ def _arxiv(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
 def _crossref(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
     client: Any = Crossref(settings.crossref, mailto=settings.mailto or None, ua_string="ecos")
     client.timeout = settings.timeout
+    if query.agency:
+        (agency,) = client.registration_agency(quote(query.id))
+        yield Paper(query.id, "", agency=_line(agency, 60))
+        return
     if query.id:
         works = [client.works(ids=quote(query.id))["message"]]
     else:

@@ -15,6 +15,8 @@ WITH_AUTHOR, ALONE = 0.55, 0.8
 class Verdict(StrEnum):
     FOUND = "found"
     DIFFERS = "differs"
+    REGISTERED = "registered"
+    """The DOI exists, but Crossref has no details to compare."""
     NOT_FOUND = "not-found"
     NOT_CHECKED = "not-checked"
 

@@ -36,8 +36,13 @@ _PAPERS = re.compile(
     r"\b(?:references?|bibliogra\w+|papers?|articles|publications|litt?erature|reading|lectures|sources|cited)\b"
 )
 _TOOLS = re.compile(r"\b(?:implementations?|tools|outils|libraries|bibliotheques|software|api)\b")
+_CLASS = r"(?:\.[a-z-]{2,18})?"
+"""The subject class of an old arXiv id, as in ``math.GT/0309136``. It is no part of the id that arXiv takes."""
+_ARCHIVES = "astro-ph|cond-mat|cs|gr-qc|hep-(?:ex|lat|ph|th)|math|math-ph|nlin|nucl-(?:ex|th)|physics|q-bio|quant-ph"
 _ID = re.compile(
-    rf"(?:10\.48550/)?arxiv(?:\.org/(?:abs|pdf|html)/|[:. ] ?)(?P<arxiv>{ARXIV_ID.pattern})(?:v\d+)?"
+    rf"(?:10\.48550/)?arxiv(?:\.org/(?:abs|pdf|html)/|[:. ] ?)"
+    rf"(?P<arxiv>{ARXIV_ID.pattern}|[a-z-]{{2,10}}{_CLASS}/[0-9]{{7}})(?:v\d+)?"
+    rf"|(?<![\w/.-])(?P<old>(?:{_ARCHIVES}){_CLASS}/[09][0-9](?:0[1-9]|1[0-2])[0-9]{{3}})(?:v\d+)?\b"
     r"|(?:doi: ?)?(?<![\w.])(?P<doi>10\.\d{4,9}/(?:[\w.;:/+-]|\([\w.-]*\)|<\d[\w:.-]*>)*[^\W_])",
     re.IGNORECASE,
 )
@@ -120,7 +125,8 @@ def _ids(entry: str) -> list[str]:
         lambda url: url[0] if "doi.org/" in url[0] else _VIEW.sub("", url[0]), entry
     )
     found = _ID.finditer(_BIORXIV_VERSION.sub(r"\1", entry))
-    named = dict.fromkeys((one["arxiv"] or one["doi"]).lower() for one in found)
+    ids = (one["doi"] or re.sub(r"\..*/", "/", one["arxiv"] or one["old"]) for one in found)
+    named = dict.fromkeys(one.lower() for one in ids)
     return [one for one in named if ARXIV_ID.fullmatch(one) or DOI.fullmatch(one)]
 
 

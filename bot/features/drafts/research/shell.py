@@ -30,7 +30,7 @@ class Services:
         self._next = dict.fromkeys(Service, 0.0)
 
     async def ask(self, query: Query) -> tuple[Paper, ...]:
-        """Raises ServiceUnavailable. Failures are not cached."""
+        """Raises ServiceUnavailable or IdRefused. Failures are not cached."""
         async with self._turns[query.service]:
             now = self._now()
             self._cache = {key: kept for key, kept in self._cache.items() if kept[0] > now}

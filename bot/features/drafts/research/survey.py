@@ -16,6 +16,7 @@ from bot.orchestrator.runtime.library import (
     DOI,
     PAGE,
     Ask,
+    IdRefused,
     Paper,
     Query,
     Service,
@@ -32,15 +33,24 @@ class Survey:
     def __init__(self, ask: Ask) -> None:
         self._ask = ask
         self.away: dict[Service, str] = {}
+        self._preprints: dict[str, Paper | None] = {}
+        """What arXiv answered for each id."""
+
+    async def check_all(self, references: Sequence[Reference]) -> list[Checked]:
+        """One request to arXiv covers all of its ids."""
+        ids = dict.fromkeys(one.id for one in references if one.id and not DOI.fullmatch(one.id))
+        await self._look_up([*ids])
+        return [await self.check(one) for one in references]
 
     async def check(self, reference: Reference) -> Checked:
         """A search yields "not found" or "differs" only if both services answered: either may have the paper."""
         unchecked = Checked(reference, Verdict.NOT_CHECKED)
         if reference.id:
             service = Service.CROSSREF if DOI.fullmatch(reference.id) else Service.ARXIV
-            if named := await self._papers(Query(service, id=reference.id)):
-                return compared(reference, named[0])
-            if service in self.away:
+            if (named := await self._named(service, reference.id)) is not None:
+                registered = Checked(reference, Verdict.REGISTERED, named)
+                return registered if named.agency else compared(reference, named)
+            if service in self.away and reference.id not in self._preprints:
                 return unchecked
             if not reference.title:
                 return Checked(reference, Verdict.NOT_FOUND)
@@ -76,6 +86,29 @@ class Survey:
                     break
         uncited = (one for title, one in new.items() if title not in titles)
         return sorted(uncited, key=lambda one: (-one.years[0], one.id))[:SUGGESTED]
+
+    async def _named(self, service: Service, id_: str) -> Paper | None:
+        """Crossref has no details of other agencies' DOIs, such as Zenodo's, but knows whether they exist."""
+        if service is Service.ARXIV:
+            await self._look_up([] if id_ in self._preprints else [id_])
+            return self._preprints.get(id_)
+        found = await self._papers(Query(service, id_))
+        return next(iter(found or await self._papers(Query(service, id_, agency=True))), None)
+
+    async def _look_up(self, ids: Sequence[str]) -> None:
+        """ArXiv refuses a whole list for one malformed id. Then each half is asked for."""
+        if not ids:
+            return
+        try:
+            papers = await self._papers(Query(Service.ARXIV, ",".join(ids)))
+        except IdRefused:
+            papers = ()
+            if half := len(ids) // 2:
+                await self._look_up(ids[:half])
+                await self._look_up(ids[half:])
+                return
+        if Service.ARXIV not in self.away:
+            self._preprints |= dict.fromkeys(ids) | {one.id: one for one in papers}
 
     async def _papers(self, query: Query) -> tuple[Paper, ...]:
         if query.service not in self.away:

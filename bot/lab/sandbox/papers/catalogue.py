@@ -12,7 +12,10 @@ from bot.frozen import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Work:
-    """Crossref knows it if it has a ``doi``, and arXiv if it has an id there."""
+    """Crossref knows it if it has a ``doi``, and arXiv if it has an id there.
+
+    Of a DOI of another ``agency``, Crossref knows only that.
+    """
 
     title: str
     authors: list[str]
@@ -20,6 +23,7 @@ class Work:
     doi: str = ""
     arxiv: str = ""
     abstract: str = ""
+    agency: str = "Crossref"
 
 
 @cache

@@ -12,8 +12,12 @@ _LIMITS = {"x-rate-limit-limit": "1", "x-rate-limit-interval": "1s"}
 
 def answer(doi: str, query: Mapping[str, str], catalogue: Sequence[Work]) -> Response:
     """A search ranks all works, so it finds something for any words."""
-    works = [one for one in catalogue if one.doi]
+    works = [one for one in catalogue if one.doi and one.agency == "Crossref"]
     if doi:
+        for one in catalogue:
+            if f"{one.doi}/agency".lower() == doi.lower():
+                agency = {"id": one.agency.lower(), "label": one.agency}
+                return _message("work-agency", {"DOI": one.doi.lower(), "agency": agency})
         for one in works:
             if one.doi.lower() == doi.lower():
                 return _message("work", _work(one, 1))

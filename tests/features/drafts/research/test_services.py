@@ -1,8 +1,9 @@
 """The real clients with the stand-ins."""
 
+import re
 import socket
 from dataclasses import replace
-from itertools import repeat
+from itertools import chain, repeat
 
 import pytest
 from markdown_it import MarkdownIt
@@ -88,6 +89,41 @@ async def test_silence_ends(service: Service) -> None:
         services = shell.Services(replace(settings, timeout=0.05), lambda: it.now, it.sleep)
         with pytest.raises(ServiceUnavailable):
             await services.ask(Query(service, title="x"))
+
+
+async def test_arxiv_ids_share_a_request_and_a_malformed_one_spoils_no_other() -> None:
+    ids = ["math/0309136", "hep-th/9901001", *(f"2301.{n:05}" for n in range(23))]
+    text = f"arXiv:math.GT/0309136v2, hep-th/9901001, arXiv:{' arXiv:'.join(ids[2:])}"
+    async with served([Work(f"On {one}", ["A B"], 2003, arxiv=one) for one in ids]) as it:
+        made = await bibliography(text, "", it.library, Language.FRENCH)
+        assert made.text.count("**Trouvé**") == len(ids)
+        assert "Thank you to arXiv for use of its open access interoperability." in made.text
+        assert len(it.stand_ins.seen) == 1
+
+        text = "arXiv:1203.12345 arXiv:2301.00001 arXiv:2301.00002 arXiv:2301.99999"
+        made = await bibliography(text, "", it.library, Language.ENGLISH)
+        assert re.findall(r"- \*\*(.*?)\*", made.text) == [
+            "Not found",
+            "Found",
+            "Found",
+            "Not found",
+        ]
+        assert [status for *_, status in it.stand_ins.seen] == [200, 400, 400, 400, 200, 200]
+
+
+@pytest.mark.long
+async def test_a_doi_of_another_agency_exists() -> None:
+    works = [Work("A data set", ["A B"], 2020, "10.5281/zenodo.1", agency="DataCite")]
+    async with served(works) as it:
+        text = "10.5281/zenodo.1 and 10.5281/zenodo.2"
+        made = await bibliography(text, "", it.library, Language.ENGLISH)
+        assert re.findall(r"- \*\*(.*?)\*", made.text) == ["Registered", "Not found"]
+        assert "(https://doi.org/10.5281/zenodo.1) is a DOI of `DataCite`" in made.text
+
+        absent, busy = Response(404, {}, b"Resource not found."), Response(503, {}, b"")
+        it.stand_ins.faults["crossref"] = chain([absent], repeat(busy))
+        checked = await Survey(it.library.ask).check(Reference(id="10.5281/zenodo.3"))
+        assert checked.verdict is Verdict.NOT_CHECKED
 
 
 async def test_a_wrong_id_is_named() -> None:
