@@ -9,7 +9,7 @@ from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
 from bot.api.operation import Effect, Handler, Operation, Parts, Right, Tool
 from bot.messaging.bus.queue import JobRow
-from bot.messaging.jobs.worker import Claimed, Reported
+from bot.messaging.jobs.worker import GO_ON, Claimed, Reported
 from bot.messaging.jsonrpc import Nothing
 
 if TYPE_CHECKING:
@@ -54,7 +54,7 @@ TAKE_JOB = Operation(
     "worker.claim", types.TakeJob, Claimed, lambda bot: _messaging(bot).take, CHANGES, Right.WORKER
 )
 REPORT_JOB = Operation(
-    "worker.report", Reported, bool, lambda bot: _messaging(bot).report, IDEMPOTENT, Right.WORKER
+    "worker.report", Reported, GO_ON, lambda bot: _messaging(bot).report, IDEMPOTENT, Right.WORKER
 )
 
 ACTS: dict[str, Operation[Any, Any]] = {

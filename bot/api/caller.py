@@ -1,13 +1,13 @@
 """Who calls an operation, and the state as far as this caller may see it."""
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from immutables import Map
 
 from bot.api.arguments import ItemRow
-from bot.api.passage import Passage, TextOrigin, least_trusted
+from bot.api.passage import Passage, Passages
 from bot.config.values import quoted
-from bot.errors import Outage, UserMistake
+from bot.errors import UserMistake
 from bot.messaging.access import Access
 from bot.messaging.events.formats import timestamp
 from bot.messaging.tokens import OPERATOR
@@ -16,13 +16,12 @@ from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
 from bot.record.link import Provenance
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Claim, Holder, taken
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
-from bot.vocabulary import Instant, IssueId, ItemKind, Permission, RepoId, TextId, UserId
+from bot.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.work.status import Work
 from bot.work.texts import reason_words
 
@@ -33,7 +32,7 @@ ITEM_FORMS = "write REPO#12, owner/repo#12 or its URL"
 
 
 @dataclass(frozen=True, slots=True)
-class Caller:
+class Caller(Passages):
     """``sees``: the repositories that exist for it. ``works``: those in which it may claim."""
 
     grant: Grant
@@ -95,52 +94,8 @@ class Caller:
         own = claims_of(self.holder.agent, self.state, self.holder.instance).items()
         return {item: claim for item, claim in own if item.repo in self.works}
 
-    async def passage(
-        self, words: str | None, writer: Actor | Holder | None, repo: RepoId
-    ) -> Passage:
-        """The way of every text into an answer. ``writer``: an account on GitHub, whoever called a tool, or ``None``
-        for a text that anybody can influence, such as the summary of a check.
-        """
-        if writer is None:
-            return Passage(words, "", "outsider", readable=False)
-        if isinstance(writer, Holder):
-            return Passage(words, str(writer), "agent" if writer.agent else "maintainer", True)
-        origin = await self._origin(writer, repo)
-        return Passage(words, writer.login, origin, readable=origin != "outsider")
-
-    async def comment(
-        self, item: IssueId, words: str | None, author: Actor, at: Instant, *editors: Actor
-    ) -> Passage:
-        """A comment or review at ``item`` that was created ``at`` this time, with ``editors`` that the log may lack.
-
-        It has the origin of its least trusted writer. An editor makes it unreadable only with ``skip_unreadable``.
-        """
-        passage = await self.passage(words, author, item.repo)
-        others = (*bot_editors(item, at, self.state), *editors)
-        origins = [await self._origin(editor, item.repo) for editor in others]
-        origin = least_trusted(passage.origin, *origins)
-        withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
-        return replace(passage, origin=origin, readable=passage.readable and not withheld)
-
-    async def passages(self, item: IssueId) -> tuple[Passage, Passage]:
-        """The title and the body of a known item."""
-        # Both are from one state, so that an edit during the wait for GitHub is not taken for approved.
-        snapshot, approval = self.state.items[item], approval_of(item, self.state)
-        body = await self.comment(
-            item, self.words(snapshot.body) or "", snapshot.author, DESCRIPTION
-        )
-        if approval is not None and body.origin != "maintainer":
-            body = replace(body, readable=True, approved_by=approval.by.login)
-        return replace(body, source=self.words(snapshot.title), markdown=False), body
-
-    async def _origin(self, author: Actor, repo: RepoId) -> TextOrigin:
-        if author.bot or not author.login:
-            return "agent" if is_agent(author, repo, self.state) else "outsider"
-        try:
-            role = await self.access.role(author, repo)
-        except Outage:
-            return "outsider"
-        return "maintainer" if role.covers(Permission.TRIAGE) else "outsider"
+    async def role(self, user: Actor, repo: RepoId) -> Permission:
+        return await self.access.role(user, repo)
 
     async def titled(self, item: IssueId, title: Passage | None = None) -> ItemRow:
         """With its address and an issue's labels. The title is null if the agent may not read it."""

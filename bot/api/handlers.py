@@ -17,7 +17,7 @@ from bot.messaging.bus.sqlite import SqliteBus
 from bot.messaging.events.relay import topic_of
 from bot.messaging.jobs.board import Take
 from bot.messaging.jobs.spread import Taker
-from bot.messaging.jobs.worker import WAIT, Claimed, Reported
+from bot.messaging.jobs.worker import WAIT, Claimed, GoOn, Reported
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.service import Messaging
 from bot.messaging.tokens import OPERATOR, check_name
@@ -123,7 +123,7 @@ class MessagingHandlers:
         taker, wait = Taker(f"{worker.grant.name}@{asked.host}"), min(WAIT, asked.wait)
         return await self.messaging.board.pass_on(Take(asked.queue, taker, wait, asked.version))
 
-    async def report(self, worker: Caller, sent: Reported) -> bool:
+    async def report(self, worker: Caller, sent: Reported) -> GoOn:
         _check_queue(worker.grant, sent.queue)
         return await self.messaging.board.report(sent)
 

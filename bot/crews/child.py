@@ -10,11 +10,13 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol
 
-from bot.crews.course import due
+from bot.crews.course import due, unfinished
 from bot.crews.model_client import ModelClient, one_line
 from bot.crews.port import Job, Step
+from bot.crews.proposal import Question
 from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import EXTRACTIVE, Model
+from bot.crews.split import course as split
 from bot.crews.wire import Start, Stopped, read_model, read_order, run_line
 from bot.record.draft import CrewFault, Spent
 from bot.system.own_process import after_fork
@@ -46,14 +48,19 @@ def live(order: bytes, model: bytes, home: Path, channel: Channel, parent: int) 
         os._exit(status)
 
 
+def _ask(channel: Channel, message: Spent | Question) -> str:
+    """Return when the bot has stored the cost, or answered the question."""
+    channel.send_bytes(run_line(message))
+    return channel.recv_bytes().decode().rstrip("\n")
+
+
 def _book(channel: Channel, spent: Spent) -> None:
-    """Return when the bot has stored it."""
-    channel.send_bytes(run_line(spent))
-    channel.recv_bytes()
+    _ask(channel, spent)
 
 
 def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
     from bot.crews import crewai_runner  # noqa: PLC0415 the supervisor imports this file without CrewAI
+    from bot.crews.split import flow  # noqa: PLC0415
 
     free = model.name == EXTRACTIVE
     budget = RunBudget(job.allowance, model.price, free=free)
@@ -66,13 +73,17 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
         done.append(step)
         channel.send_bytes(run_line(step))
 
-    while stages := due(done):
+    while unfinished(done, job.brief):
         try:
-            crewai_runner.work(job.brief, tuple(done), stages, client, stepped)
+            if job.brief.text:
+                flow.work(job.brief, tuple(done), client, stepped, partial(_ask, channel))
+            else:
+                crewai_runner.work(job.brief, tuple(done), due(done), client, stepped)
         except Exception as error:  # noqa: BLE001 CrewAI and providers raise errors of any type
             if client.spent.calls:  # no step says what they really cost
                 client.book(client.spent)
             cause = client.failure or error
             fault = CrewFault.UNPAID if isinstance(cause, Exhausted) else CrewFault.UNANSWERED
-            return Stopped(f"{due(done)[0].name}: {one_line(cause, model)}", fault)
+            step = split.due(done) if job.brief.text else due(done)[0].name
+            return Stopped(f"{step}: {one_line(cause, model)}", fault)
     return Stopped()

@@ -11,6 +11,7 @@ from bot.crews.answers import Part, checked, judged, matched
 from bot.crews.brief import Brief, Pair
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Step
+from bot.crews.split import course as split
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import CrewFault, Engine
 
@@ -41,6 +42,11 @@ def due(done: Sequence[Step]) -> tuple[Stage, ...]:
     return tuple(stage for stage in left if stage.round == left[0].round)
 
 
+def unfinished(done: Sequence[Step], brief: Brief) -> bool:
+    """A split has a course of its own."""
+    return bool(split.due(done) if brief.text else due(done))
+
+
 def _to_do(part: Part, answer: str) -> frozenset[Pair]:
     """What is left to do after an answer: pairs to review, or pairs that were refused."""
     return matched(answer) if part is Part.MATCHING else judged(answer)[1]
@@ -48,6 +54,9 @@ def _to_do(part: Part, answer: str) -> frozenset[Pair]:
 
 def taken(done: Sequence[Step], step: Step, brief: Brief) -> None:
     """Check that ``step`` is the next one. Raises :class:`MalformedJson` if it is not, or if its answer is invalid."""
+    if brief.text:
+        split.taken(done, step)
+        return
     stages = due(done)
     if not stages or stages[0].name != step.name:
         expected = stages[0].name if stages else "no further step"
@@ -82,7 +91,10 @@ def finished(
     done: Sequence[Step], brief: Brief, trouble: str | None, fault: CrewFault | None
 ) -> Finished:
     """The crew's pairs, even if a second round failed; without any review, those with similar titles."""
-    pairs, line = outcome(done), trouble and " ".join(trouble.split())[:TROUBLE]
+    line = trouble and " ".join(trouble.split())[:TROUBLE]
+    if brief.text and (proposal := split.proposed(done)):
+        return Finished((), Engine.CREW, line, proposal=proposal)
+    pairs = None if brief.text else outcome(done)
     if pairs is not None:
         return Finished(pairs, Engine.CREW, line)
     return Finished(alike(brief), Engine.TEMPLATE, line, fault)

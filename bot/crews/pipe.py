@@ -17,13 +17,13 @@ from bot.crews.settings import CrewSettings
 from bot.crews.wire import (
     FOREGROUND,
     LINE_LIMIT,
-    Booked,
     Broken,
     Ended,
     Kill,
     Line,
     MalformedLine,
     Ready,
+    Reply,
     Run,
     Start,
     model_line,
@@ -96,9 +96,9 @@ class Pipe:
             del self._runs[run]
         return news
 
-    def booked(self, run: Run) -> None:
-        """Let ``run`` make the call that it asked to book."""
-        self._write(order_line(Booked(run)))
+    def reply(self, run: Run, answer: str = "") -> None:
+        """Let ``run`` go on after a booking or a question."""
+        self._write(order_line(Reply(run, answer)))
 
     async def bury(self, run: Run) -> None:
         """Kill ``run`` and return when its process is gone; if that takes too long, kill the supervisor too."""

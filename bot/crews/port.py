@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Protocol
 
 from bot.crews.brief import Brief, Pair
-from bot.crews.split.types import Proposal, Question
+from bot.crews.proposal import Proposal, Question
 from bot.record.draft import CrewFault, Engine, Spent
 from bot.vocabulary import DraftId
 

@@ -9,9 +9,10 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from bot.crews.course import due, finished, known, taken
+from bot.crews.course import finished, known, taken, unfinished
 from bot.crews.pipe import Absent, Gone, Pipe
 from bot.crews.port import Finished, Job, Step
+from bot.crews.proposal import Question
 from bot.crews.settings import CrewSettings
 from bot.crews.strict_json import MalformedJson
 from bot.crews.wire import Ended, Line, MalformedLine, Run, Stopped, read_run
@@ -41,7 +42,7 @@ class CrewPool:
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
         done, trouble, fault = list(known(job.done, job.brief)), None, None
         try:
-            if due(done):
+            if unfinished(done, job.brief):
                 async with self._slots:
                     with self._needed():
                         await self._work(job, done, stepped)
@@ -122,11 +123,14 @@ class CrewPool:
         """Let the crew take the steps that are due, and add them to ``done``."""
         run = await pipe.begin(replace(job, done=tuple(done)))
         try:
-            while due(done):
+            while unfinished(done, job.brief):
                 step = await _next(pipe, run)
                 if isinstance(step, Spent):
                     await job.book(step)
-                    pipe.booked(run)
+                    pipe.reply(run)
+                    continue
+                if isinstance(step, Question):
+                    pipe.reply(run, await job.ask(step))
                     continue
                 try:
                     taken(done, step, job.brief)
@@ -140,16 +144,16 @@ class CrewPool:
             await asyncio.shield(asyncio.create_task(pipe.bury(run)))
 
 
-async def _next(pipe: Pipe, run: Run) -> Step | Spent:
-    """The next step of ``run``, or a cost to book. Raises :class:`Failed` or :class:`MalformedLine` if there is
-    none."""
+async def _next(pipe: Pipe, run: Run) -> Step | Spent | Question:
+    """The next step of ``run``, a cost to book or a question. Raises :class:`Failed` or :class:`MalformedLine` if
+    there is none."""
     match await pipe.heard(run):
         case Ended(_, how):
             raise Failed(CrewFault.BROKEN, f"the crew's process ended before its course: {how}")
         case Line(_, text):
             message = read_run(text)
     match message:
-        case Step() | Spent():
+        case Step() | Spent() | Question():
             return message
         case Stopped(str(why), CrewFault() as fault):
             raise Failed(fault, why)

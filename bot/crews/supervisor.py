@@ -22,12 +22,12 @@ from bot.crews import child
 from bot.crews.wire import (
     FOREGROUND,
     LINE_LIMIT,
-    Booked,
     Broken,
     Ended,
     Kill,
     Line,
     Ready,
+    Reply,
     Run,
     Start,
     news_line,
@@ -64,6 +64,7 @@ class Supervisor:
         gc.disable()  # imports leave little garbage
         try:
             from bot.crews import crewai_runner  # noqa: PLC0415 errors here must be reported
+            from bot.crews.split import flow  # noqa: F401, PLC0415 runs then start faster
 
             crewai_runner.preload(read_model(model))
         except Exception as error:  # noqa: BLE001 the import of CrewAI may fail in any way
@@ -105,10 +106,12 @@ class Supervisor:
             case Kill(run):
                 if run in self._workers:
                     self._workers[run].process.kill()
-            case Booked(run):
+            case Reply(run, answer):
                 if run in self._workers:
                     with suppress(OSError):  # it has just ended
-                        self._workers[run].channel.send_bytes(b"\n")
+                        self._workers[run].channel.send_bytes(
+                            f"{answer}\n".encode(errors="replace")
+                        )
             case Start(run):
                 self._start(run, model, line)
 

@@ -2,8 +2,8 @@
 
 The bot sends the model's settings, then ``run`` and ``kill``. The supervisor sends ``ready`` or ``broken``, passes on
 each ``line`` of a run, and reports how its process ``ended``. A run sends its steps, and at last why it stopped, or
-that it is complete. Before each call to a model it sends ``book``, and waits for the bot's ``booked``. Any other
-line is :class:`MalformedLine`, and ends the connection to its sender.
+that it is complete. Before each call to a model it sends ``book``, and for a tool ``ask``; it then waits for the bot's
+``reply``. Any other line is :class:`MalformedLine`, and ends the connection to its sender.
 """
 
 import json
@@ -11,6 +11,7 @@ from dataclasses import asdict, dataclass
 from typing import Any, NewType
 
 from bot.crews.port import Job, Step
+from bot.crews.proposal import Question
 from bot.crews.settings import Model, Price
 from bot.crews.strict_json import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
 from bot.record.draft import CrewFault, Spent
@@ -42,10 +43,11 @@ class Kill:
 
 
 @dataclass(frozen=True, slots=True)
-class Booked:
-    """What ``run`` asked to book is stored, so it may go on."""
+class Reply:
+    """``run`` may go on: what it asked to book is stored, or this is the ``answer`` to its question."""
 
     run: Run
+    answer: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,12 +96,12 @@ def read_model(line: bytes | str) -> Model:
     return Model(**table, price=price)
 
 
-def order_line(order: Start | Kill | Booked) -> bytes:
+def order_line(order: Start | Kill | Reply) -> bytes:
     match order:
         case Kill(run):
             return _bytes({"kill": run})
-        case Booked(run):
-            return _bytes({"booked": run})
+        case Reply(run, answer):
+            return _bytes({"reply": run, "answer": answer})
         case Start(run, job):
             return _bytes(
                 {
@@ -112,13 +114,13 @@ def order_line(order: Start | Kill | Booked) -> bytes:
             )
 
 
-def read_order(line: bytes | str) -> Start | Kill | Booked:
+def read_order(line: bytes | str) -> Start | Kill | Reply:
     """Parse a message of the bot. It is trusted, so it is not checked."""
     table = _table(line)
     if "kill" in table:
         return Kill(Run(table["kill"]))
-    if "booked" in table:
-        return Booked(Run(table["booked"]))
+    if "reply" in table:
+        return Reply(Run(table["reply"]), table["answer"])
     job = Job(
         DraftId(table["draft"]),
         brief_of(table["brief"]),
@@ -155,17 +157,19 @@ def read_news(line: bytes) -> Ready | Broken | Line | Ended:
             raise MalformedLine("the crews' supervisor wrote what is not a message")
 
 
-def run_line(message: Step | Spent | Stopped) -> bytes:
+def run_line(message: Step | Spent | Question | Stopped) -> bytes:
     match message:
         case Step():
             return _bytes({"step": step_text(message)})
         case Spent():
             return _bytes({"book": asdict(message)})
+        case Question():
+            return _bytes({"ask": asdict(message)})
         case Stopped(why, fault):
             return _bytes({"stopped": why, "fault": fault})
 
 
-def read_run(line: str) -> Step | Spent | Stopped:
+def read_run(line: str) -> Step | Spent | Question | Stopped:
     """Parse a message of a run's process. Raises :class:`MalformedLine`."""
     match _table(line):
         case {"step": str(text)}:
@@ -178,6 +182,13 @@ def read_run(line: str) -> Step | Spent | Stopped:
                 return noun_of(Spent, json.dumps(table))
             except MalformedJson as error:
                 raise MalformedLine(f"the crew's process wrote what is no cost: {error}") from None
+        case {"ask": dict(table)}:
+            try:
+                return noun_of(Question, json.dumps(table))
+            except MalformedJson as error:
+                raise MalformedLine(
+                    f"the crew's process wrote what is no question: {error}"
+                ) from None
         case {"stopped": None}:
             return Stopped()
         case {"stopped": str(why), "fault": fault} if fault in list(CrewFault):

@@ -100,6 +100,7 @@ class Repository(Shape):
     archived: bool | None = None
     fork: bool | None = None
     topics: tuple[str, ...] | None = None
+    description: str | None = None
 
     def candidate(self) -> Candidate:
         name = RepoName(self.owner.login, self.name)

@@ -38,6 +38,7 @@ from bot.vocabulary import (
     Instant,
     IssueRef,
     Permission,
+    RepoId,
     RepoName,
     UserId,
 )
@@ -226,6 +227,12 @@ def read_repositories(
     """Those of one page that ``selection`` has; see :func:`next_page`."""
     page = parsed(outcome, _Repositories, "repositories")
     return tuple(r.snapshot() for r in page.repositories if selects(selection, r.candidate()))
+
+
+def read_descriptions(outcome: Outcome) -> dict[RepoId, str]:
+    """Of the repositories on one page."""
+    page = parsed(outcome, _Repositories, "repositories")
+    return {one.id: one.description for one in page.repositories if one.description}
 
 
 def repository_installation_call(name: RepoName) -> Call:

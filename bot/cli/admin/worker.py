@@ -24,7 +24,7 @@ from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import given_token
 from bot.github.client import GithubkitClient
 from bot.messaging.jobs import crews, pages
-from bot.messaging.jobs.worker import SLOTS, Assignment, Report, Reported, Worker, pause
+from bot.messaging.jobs.worker import SLOTS, Assignment, GoOn, Report, Reported, Worker, pause
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import QUEUES, REPORT_JOB, TAKE_JOB
 from bot.system.signals import on_stop_signal
@@ -88,7 +88,7 @@ class RemoteSource:
         asked = TakeJob(self.queue, worker, min(wait, self.client.seconds / 2), __version__)
         return (await self.client.call(TAKE_JOB, asked)).assignment
 
-    async def report(self, report: Report) -> bool:
+    async def report(self, report: Report) -> GoOn:
         return await self.client.call(REPORT_JOB, Reported(self.queue, report))
 
 

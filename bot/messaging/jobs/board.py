@@ -12,7 +12,16 @@ from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.group import LOOK, Group
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.spread import Taker
-from bot.messaging.jobs.worker import PAUSE, Assignment, Claimed, Report, Reported, Stage
+from bot.messaging.jobs.worker import (
+    GO_ON,
+    PAUSE,
+    Assignment,
+    Claimed,
+    GoOn,
+    Report,
+    Reported,
+    Stage,
+)
 from bot.messaging.jsonrpc import Nothing
 
 LOCAL = "(ecos serve)"
@@ -35,7 +44,7 @@ class Board:
         self._dispatchers = dispatchers
         self._returning: set[asyncio.Task[None]] = set()
         self.take = group.at_leader("jobs.take", Take, Claimed, self._take)
-        self.report = group.at_leader("jobs.report", Reported, bool, self._report)
+        self.report = group.at_leader("jobs.report", Reported, GO_ON, self._report)
         self.jobs = group.at_leader("jobs.list", Nothing, list[JobRow], self._jobs)
         self.retry = group.at_leader("jobs.retry", str, Nothing, self._retry)
         self.drop = group.at_leader("jobs.drop", str, Nothing, self._drop)
@@ -66,7 +75,7 @@ class Board:
             taker = replace(taker, repositories=view.repositories(taker.name))
         return Claimed(await self._dispatchers[asked.queue].claim(taker, asked.wait))
 
-    async def _report(self, sent: Reported) -> bool:
+    async def _report(self, sent: Reported) -> GoOn:
         return await self._dispatchers[sent.queue].report(sent.report)
 
     async def _jobs(self, _: Nothing) -> list[JobRow]:
@@ -115,5 +124,5 @@ class OwnSource:
                 await asyncio.sleep(LOOK)
             return None
 
-    async def report(self, report: Report) -> bool:
+    async def report(self, report: Report) -> GoOn:
         return await self.board.report(Reported(self.queue, report))

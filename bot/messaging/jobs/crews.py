@@ -3,10 +3,12 @@
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from itertools import count
 from typing import Any
 
 from bot.crews import course, strict_json, wire
 from bot.crews.port import Crews, Finished, Job, Step
+from bot.crews.proposal import Question
 from bot.crews.run_budget import AMPLE
 from bot.crews.settings import Model
 from bot.errors import Misconfigured
@@ -21,18 +23,23 @@ from bot.state.views import ref_of
 
 @dataclass(frozen=True, slots=True)
 class _Output:
-    """``booked``: all that the worker asked to book. It waits for each, so only the last one can be new."""
+    """``booked``: all that the worker asked to book. It waits for each, so only the last one can be new.
+
+    ``asked``: how many questions its tools had. It waits for the answer to the last, ``question``.
+    """
 
     steps: list[str]
     trouble: str | None = None
     fault: CrewFault | None = None
     booked: tuple[Spent, ...] = ()
+    asked: int = 0
+    question: Question | None = None
 
 
 @dataclass(slots=True)
 class _Run:
-    """``job``: what is left, so that the next attempt repeats no step. ``booking``: the last of this attempt's
-    ``bookings``.
+    """``job``: what is left, so that the next attempt repeats no step. ``awaited``: the last of this attempt's
+    ``bookings`` and ``questions``.
     """
 
     job: Job
@@ -40,10 +47,11 @@ class _Run:
     trouble: str | None = None
     fault: CrewFault | None = None
     bookings: int = 0
-    booking: "asyncio.Future[None] | None" = None
+    questions: int = 0
+    awaited: "asyncio.Future[Any] | None" = None
 
     async def input(self, *, remote: bool) -> str | None:
-        job, self.bookings, self.booking = self.job, 0, None
+        job, self.bookings, self.questions, self.awaited = self.job, 0, 0, None
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
@@ -53,7 +61,7 @@ class _Run:
         if self.job.reservation is not None:
             self.job.reservation.release()
 
-    def take(self, output: Any) -> "asyncio.Future[None] | None":
+    def take(self, output: Any) -> "asyncio.Future[Any] | None":
         decoded = from_plain(_Output, output)
         try:
             for step in map(strict_json.step_of, decoded.steps):
@@ -68,8 +76,11 @@ class _Run:
             if decoded.booked[-1] != decoded.booked[-1].less(Spent()):
                 raise ValueError("a cost is negative")
             self.bookings = len(decoded.booked)
-            self.booking = asyncio.ensure_future(self.job.book(decoded.booked[-1]))
-        return self.booking
+            self.awaited = asyncio.ensure_future(self.job.book(decoded.booked[-1]))
+        elif decoded.asked > self.questions and decoded.question is not None:
+            self.questions = decoded.asked
+            self.awaited = asyncio.ensure_future(self.job.ask(decoded.question))
+        return self.awaited
 
     def _step(self, step: Step) -> None:
         job = self.job
@@ -87,11 +98,11 @@ class QueuedCrews:
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
         run = _Run(replace(job, done=course.known(job.done, job.brief)), stepped)
-        if course.due(run.job.done):
+        if course.unfinished(run.job.done, job.brief):
             priority = queue.Priority.LOW if job.automatic else queue.Priority.HIGH
             queued = queue.Job(job.draft, str(ref_of(self.state(), job.brief.target)), priority)
             await self.dispatcher.do(queued, run)
-        if course.due(run.job.done) and run.fault is None:
+        if course.unfinished(run.job.done, job.brief) and run.fault is None:
             run.trouble, run.fault = "the crew's job was dropped", CrewFault.BROKEN
         return course.finished(run.job.done, job.brief, run.trouble, run.fault)
 
@@ -102,7 +113,7 @@ class QueuedCrews:
 def performer(crews: Crews, model: Model) -> Perform:
     async def perform(given: str, progress: Progress) -> Any:
         order, steps = wire.read_order(given), list[str]()
-        booked = list[Spent]()
+        booked, questions = list[Spent](), count(1)
         assert isinstance(order, wire.Start)
         if model.unpriced and order.job.allowance.micros < AMPLE:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
@@ -115,7 +126,11 @@ def performer(crews: Crews, model: Model) -> Perform:
             booked.append(spent)
             await progress(to_plain(_Output(steps, booked=tuple(booked))))
 
-        finished = await crews.run(replace(order.job, book=book), stepped)
+        async def ask(question: Question) -> str:
+            output = _Output(steps, asked=next(questions), question=question)
+            return await progress(to_plain(output)) or ""
+
+        finished = await crews.run(replace(order.job, book=book, ask=ask), stepped)
         return to_plain(_Output(steps, finished.trouble, finished.fault))
 
     return perform

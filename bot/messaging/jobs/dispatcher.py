@@ -16,7 +16,7 @@ from bot.errors import Outage
 from bot.messaging.bus.queue import MOST_JOBS, Job, JobState, Queue
 from bot.messaging.group import NEW_LEADER, Group
 from bot.messaging.jobs.spread import Taker, is_for
-from bot.messaging.jobs.worker import Assignment, Report, Stage
+from bot.messaging.jobs.worker import Assignment, GoOn, Report, Stage
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, ReplicaId
 
@@ -39,10 +39,10 @@ class Work(Protocol):
     def waits(self) -> None:
         """No worker has it at present."""
 
-    def take(self, output: Any) -> "asyncio.Future[None] | None":
+    def take(self, output: Any) -> "asyncio.Future[Any] | None":
         """Keep what a worker has found so far; it may come twice. Raises ValueError if it is not valid.
 
-        Returns what must be done before the worker goes on, if anything.
+        Returns what must be done before the worker goes on, if anything. A text that results goes to the worker.
         """
 
 
@@ -135,20 +135,23 @@ class Dispatcher:
             await self._changed.wait(seen, min(left, LOOK) if self._wanted else left)
         raise Outage("ecos stops")
 
-    async def report(self, report: Report) -> bool:
-        """Returns whether the worker is to go on."""
+    async def report(self, report: Report) -> GoOn:
+        """Returns whether the worker is to go on, or the answer to its output."""
         wanted = next((one for one in self._wanted.values() if one.lease == report.lease), None)
         if wanted is None:
             return False
         stage, reason = report.stage, report.reason
+        kept: GoOn = True
         try:
-            if report.output is not None and not await _kept(wanted.work.take(report.output)):
+            if report.output is not None:
+                kept = await _kept(wanted.work.take(report.output))
+            if not kept:
                 return False
         except ValueError as error:
             stage, reason = Stage.FAILED, f"the worker's result is not valid: {error}"
         match stage:
             case Stage.WORKING:
-                return await self._queue.renew(report.lease) is not None
+                return await self._queue.renew(report.lease) is not None and kept
             case Stage.DONE:
                 self._end(wanted)
                 with suppress(Outage):  # `run` tells of it, and removes the job later
@@ -230,12 +233,12 @@ class Dispatcher:
             self._changed.ring()
 
 
-async def _kept(keeping: "asyncio.Future[None] | None") -> bool:
-    """Whether it succeeded. Raises Outage while it lasts, so that the worker repeats its report."""
+async def _kept(keeping: "asyncio.Future[Any] | None") -> GoOn:
+    """Whether it succeeded, or its text. Raises Outage while it lasts, so that the worker repeats its report."""
     if keeping is None:
         return True
     if not keeping.done():
         await asyncio.wait({keeping}, timeout=REPORTS / 1000)
     if not keeping.done():
-        raise Outage("the job's progress is not in the log yet")
-    return not keeping.cancelled() and keeping.exception() is None
+        raise Outage("the job's progress is not in the log yet, or its question is not answered")
+    return not keeping.cancelled() and keeping.exception() is None and (keeping.result() or True)

@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import Any, Protocol
+from typing import Any, Protocol, cast
 
 from bot.errors import EcosError, Misconfigured, Outage, UserMistake
 from bot.system.notifier import Notifier
@@ -57,16 +57,22 @@ class Reported:
     report: Report
 
 
+GoOn = bool | str
+"""The answer to a report. A text means yes, and answers a question in the report's output."""
+GO_ON = cast("type[GoOn]", GoOn)
+"""The same, for where a class is expected."""
+
+
 class Source(Protocol):
     """Leads to a ``Dispatcher``, here or on another machine."""
 
     def claim(self, worker: str, wait: float) -> Awaitable[Assignment | None]: ...
 
-    def report(self, report: Report) -> Awaitable[bool]: ...
+    def report(self, report: Report) -> Awaitable[GoOn]: ...
 
 
-Progress = Callable[[Any], Awaitable[None]]
-"""Reports the output so far. Await its result to wait until the bot has kept that."""
+Progress = Callable[[Any], Awaitable[str | None]]
+"""Reports the output so far. Await its result to wait until the bot has kept that, or for its answer."""
 Perform = Callable[[Any, Progress], Coroutine[Any, Any, Any]]
 """Gets the input, and returns the whole output."""
 
@@ -96,9 +102,9 @@ class Worker:
 
     async def _work(self, assignment: Assignment) -> str:
         report, news = Report(assignment.lease), Notifier()
-        unheard: list[asyncio.Future[None]] = []
+        unheard: list[asyncio.Future[str | None]] = []
 
-        def update(**changes: Any) -> Awaitable[None]:
+        def update(**changes: Any) -> Awaitable[str | None]:
             nonlocal report
             report = replace(report, **changes)
             news.ring()
@@ -111,11 +117,11 @@ class Worker:
                 await news.wait(seen, assignment.interval / 1000)
                 sent, rung, count = report, news.rung, len(unheard)
                 try:
-                    if not await self.source.report(sent):
+                    if not (answer := await self.source.report(sent)):
                         taken = sent.stage is Stage.WORKING
                         return "taken back" if taken else f"{sent.stage} {sent.reason}".strip()
                     seen = rung
-                    _heard(unheard, count)
+                    _heard(unheard, count, answer)
                 except Outage as outage:
                     await pause(outage, self.tell)
                 except UserMistake as refused:
@@ -133,7 +139,7 @@ class Worker:
                 task.result()
 
     async def _perform(
-        self, assignment: Assignment, update: Callable[..., Awaitable[None]]
+        self, assignment: Assignment, update: Callable[..., Awaitable[str | None]]
     ) -> None:
         try:
             output = await self.perform(assignment.input, lambda part: update(output=part))
@@ -147,11 +153,11 @@ class Worker:
             update(stage=Stage.DONE, output=output)
 
 
-def _heard(updates: list["asyncio.Future[None]"], count: int) -> None:
+def _heard(updates: list["asyncio.Future[str | None]"], count: int, answer: GoOn) -> None:
     """The first ``count`` of them have reached the bot."""
     for update in updates[:count]:
         if not update.cancelled():
-            update.set_result(None)
+            update.set_result(answer if isinstance(answer, str) else None)
     del updates[:count]
 
 

@@ -1,0 +1,218 @@
+"""Runs a split as a CrewAI Flow. Only the crews' processes import this file.
+
+The planner has its tools for its first proposal only. Later tasks get what it looked up as data, so each takes one
+call, and can be held to a JSON schema, which would forbid calling tools.
+"""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from threading import Lock
+from typing import Any, TypeVar, get_type_hints
+
+import yaml
+from crewai import Agent, Task
+from crewai.flow import Flow, listen, or_, router, start
+from crewai.tasks import TaskOutput
+from crewai.tools import BaseTool
+from pydantic import Field, PrivateAttr, create_model
+
+from bot.crews.brief import Brief
+from bot.crews.llm.reading import answer_of
+from bot.crews.metered import metered
+from bot.crews.model_client import ModelClient
+from bot.crews.port import Step
+from bot.crews.prompt_data import CLOSING, OPENING
+from bot.crews.proposal import MOST_ISSUES, TITLE_LIMIT, Lookup, Proposal, Question
+from bot.crews.split.course import Part, Review, due, json_text, name_of, proposed
+from bot.crews.strict_json import MalformedJson, noun_of
+
+ROUNDS = 6
+"""How often the planner may call tools. It may call several at once."""
+REPAIRS = 1
+"""How often an agent without tools may correct an answer that cannot be read."""
+ROOM = 1_500
+"""Tokens of the context that answers of tools leave free for the definitions of tools, and for their calls."""
+
+_PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
+_ARGUMENTS = {
+    Lookup.REPOSITORIES: {},
+    Lookup.README: {"repository": "Its name."},
+    Lookup.SEARCH: {"words": "A few words."},
+    Lookup.ITEM: {"item": "Such as repository#12."},
+}
+_NO_ROOM = '{"error":"There is no room for more. Give your answer now."}'
+
+Answer = TypeVar("Answer")
+
+
+def work(
+    brief: Brief,
+    done: Sequence[Step],
+    client: ModelClient,
+    stepped: Callable[[Step], None],
+    ask: Callable[[Question], str],
+) -> None:
+    """Take all steps that are due after ``done``, and call ``stepped`` with each. Raises whatever CrewAI does."""
+    split = _Split(brief, [*done], client, stepped, ask)
+
+    class SplitFlow(Flow):  # type: ignore[misc]
+        @start()  # type: ignore[untyped-decorator]
+        def begin(self) -> None:
+            """A run may go on from any step."""
+
+        @listen(Part.PLANNER.value)  # type: ignore[untyped-decorator]
+        def propose(self) -> None:
+            split.propose()
+
+        @listen(Part.CHECK.value)  # type: ignore[untyped-decorator]
+        def verify(self) -> None:
+            split.verify()
+
+        @listen(Part.CRITIC.value)  # type: ignore[untyped-decorator]
+        def review(self) -> None:
+            split.review()
+
+        @router(or_("begin", "propose", "verify", "review"))  # type: ignore[untyped-decorator]
+        def choose(self) -> str:
+            return str(due(split.done) or "end")
+
+    SplitFlow(suppress_flow_events=True, tracing=False).kickoff()
+
+
+@dataclass(slots=True)
+class _Split:
+    """``looked_up``: the answers of tools. A run that goes on from an earlier one has none."""
+
+    brief: Brief
+    done: list[Step]
+    client: ModelClient
+    stepped: Callable[[Step], None]
+    ask: Callable[[Question], str]
+    looked_up: dict[Question, str] = field(default_factory=dict)
+    turn: Lock = field(default_factory=Lock)
+
+    def propose(self) -> None:
+        if self.done:
+            last = {
+                "proposal": proposed(self.done),
+                "review": noun_of(Review, self.done[-1].answer),
+            }
+            proposal = self._answer(Part.PLANNER, Proposal, _PROMPTS["revision"], last)
+        else:
+            proposal = self._research()
+        self._step(Part.PLANNER, proposal)
+
+    def verify(self) -> None:
+        """If the bot cannot check it now, it does so after the run."""
+        answer = self.ask(Question(Lookup.CHECK, json_text(proposed(self.done))))
+        try:
+            review = noun_of(Review, answer)
+        except MalformedJson:
+            review = Review(())
+        self._step(Part.CHECK, review)
+
+    def review(self) -> None:
+        review = self._answer(Part.CRITIC, Review, "", {"proposal": proposed(self.done)})
+        self._step(Part.CRITIC, review)
+
+    def look_up(self, question: Question) -> str:
+        """CrewAI calls tools from several threads."""
+        with self.turn:
+            answer = self.looked_up.get(question) or self.ask(question)
+            prompt = self._description(Part.PLANNER, "", {}, [*self.looked_up.values(), answer])
+            if not self.client.fits(prompt, ROOM):
+                return _NO_ROOM
+            self.looked_up[question] = answer
+        return _block(answer)
+
+    def _research(self) -> Proposal:
+        tools = [_tool(lookup, self.look_up) for lookup in _ARGUMENTS]
+        order = _PROMPTS["research"].format(rounds=ROUNDS)
+        text = self._run(Part.PLANNER, self._description(Part.PLANNER, order, {}, ()), tools)
+        try:
+            return answer_of(Proposal, text)
+        except MalformedJson as error:
+            last = {"answer": text, "error": str(error)}
+        return self._answer(Part.PLANNER, Proposal, _PROMPTS["repair"], last)
+
+    def _answer(self, part: Part, kind: type[Answer], order: str, more: dict[str, Any]) -> Answer:
+        def guard(output: TaskOutput) -> tuple[bool, Any]:
+            try:
+                return True, json_text(answer_of(kind, output.raw))
+            except MalformedJson as error:
+                return False, str(error)
+
+        results = [self.looked_up[one] for one in sorted(self.looked_up, key=str)]
+        description = self._description(part, order, more, results)
+        if not self.client.fits(description, ROOM // 3):
+            description = self._description(part, order, more, ())
+        hints: dict[str, Any] = {name: (hint, ...) for name, hint in get_type_hints(kind).items()}
+        # Not output_pydantic, with which one wrong answer ends the run.
+        schema = create_model(kind.__name__, **hints)
+        text = self._run(part, description, (), response_model=schema, guardrail=guard)
+        return noun_of(kind, text)
+
+    def _run(self, part: Part, description: str, tools: Sequence[BaseTool], **options: Any) -> str:
+        agent = Agent(
+            **_PROMPTS["agents"][part],
+            llm=metered(self.client),
+            tools=[*tools],
+            max_iter=ROUNDS if tools else 2,
+            max_retry_limit=0,
+            allow_delegation=False,
+            cache=False,
+            verbose=False,
+        )
+        task = Task(
+            description=description,
+            expected_output=_PROMPTS[part]["expected_output"],
+            agent=agent,
+            guardrail_max_retries=REPAIRS,
+            **options,
+        )
+        return str(task.execute_sync().raw)
+
+    def _description(
+        self, part: Part, order: str, more: dict[str, Any], results: Sequence[str]
+    ) -> str:
+        brief = self.brief
+        data = {
+            "plan": {"item": brief.ref, "title": brief.title, "text": brief.text},
+            "open_lines": {line.id: line.words for line in brief.theory},
+            "linked": [
+                {"item": one.ref, "title": one.title or None, "state": one.state}
+                for one in brief.work
+            ],
+        }
+        task = _PROMPTS[part]["description"].format(issues=MOST_ISSUES, title=TITLE_LIMIT)
+        blocks = [task, _block(json_text(data))]
+        blocks += ["What the planner looked up:", _block("\n".join(results))] if results else []
+        blocks += [order, _block(json_text(more)) if more else ""]
+        return "\n\n".join(filter(None, blocks))
+
+    def _step(self, part: Part, answer: object) -> None:
+        self.done.append(Step(name_of(part, self.done), json_text(answer), self.client.step()))
+        self.stepped(self.done[-1])
+
+
+class _Tool(BaseTool):  # type: ignore[misc]
+    _look_up: Callable[[Question], str] = PrivateAttr()
+
+    def _run(self, **arguments: str) -> str:
+        words = next(iter(arguments.values()), "").encode(errors="replace").decode()
+        return self._look_up(Question(Lookup(self.name), words))
+
+
+def _tool(lookup: Lookup, look_up: Callable[[Question], str]) -> _Tool:
+    fields: dict[str, Any] = {
+        name: (str, Field(description=text)) for name, text in _ARGUMENTS[lookup].items()
+    }
+    schema = create_model(lookup.value, **fields)
+    tool = _Tool(name=lookup.value, description=_PROMPTS["tools"][lookup], args_schema=schema)
+    tool._look_up = look_up  # noqa: SLF001 pydantic's constructor takes no private attributes
+    return tool
+
+
+def _block(text: str) -> str:
+    return f"{OPENING}\n{text}\n{CLOSING}"

@@ -1,0 +1,1 @@
+"""`/ecos split`: proposes the issues that a plan lacks, and files them once a person approves."""

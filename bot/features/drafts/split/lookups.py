@@ -1,0 +1,289 @@
+"""What the crew of a split may read: its brief, and the answers of its tools.
+
+Everything in them may be seen by the plan's readers, and read by an agent: a text of an outsider is left out until a
+maintainer approves it, and hidden text is removed. The crew's process has no token, so the bot answers.
+"""
+
+import heapq
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from bot.api.passage import Passages
+from bot.crews.brief import WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
+from bot.crews.proposal import (
+    BODY_LIMIT,
+    MOST_ISSUES,
+    TITLE_LIMIT,
+    Lookup,
+    Proposal,
+    Question,
+)
+from bot.crews.split.course import json_text
+from bot.crews.strict_json import noun_of
+from bot.errors import Outage
+from bot.features.drafts.split import verify
+from bot.features.drafts.split.verify import Flaw, Problem, Verified
+from bot.features.drafts.stamps import work_of
+from bot.features.drafts.writers import briefing
+from bot.github import reader
+from bot.github.contents import contents_call, read_contents
+from bot.github.port import Call
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import Purpose
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.plans import ENTRIES
+from bot.state.model import State
+from bot.text.hidden import without_hidden
+from bot.text.markdown.reader import read
+from bot.text.outline import Entry, outline
+from bot.text.plain import plain, shortened
+from bot.text.relations import grammar
+from bot.text.section import without_sections
+from bot.text.tfidf import BODY, Index, terms
+from bot.vocabulary import FactId, InstallationId, IssueId, Permission, RepoId, TextId
+from bot.work.plan import is_pull, progress
+
+MOST_QUESTIONS = 40
+"""Of the tools, in one split."""
+RESULTS, REPOSITORIES, LINKS = 8, 200, 20
+TEXT_LIMIT, DESCRIPTION_LIMIT = 3_000, 120
+"""Code points that are shown of a body or README, and of a repository's description."""
+_PAGES = 10
+_READMES = ("README.md", "readme.md", "README.rst", "README")
+
+_ADVICE = {
+    Flaw.MALFORMED: "Give each issue its own key (N1, N2 …) and a title. A skill is one word.",
+    Flaw.TOO_LONG: f"A title has at most {TITLE_LIMIT} characters and a body {BODY_LIMIT}; "
+    f"an issue has at most {verify.MOST_SKILLS} skills and {verify.MOST_NEEDS} needs.",
+    Flaw.TOO_MANY: f"Propose at most {MOST_ISSUES} issues, and list the other lines as left out.",
+    Flaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
+    Flaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
+    "proposal, and items that you were shown, each with its repository.",
+    Flaw.CYCLE: "Its needs form a cycle, so it could never start. Remove one of them.",
+    Flaw.DUPLICATE: "It repeats the item named here, or else an earlier issue of this proposal. "
+    "Remove it, and list its lines as left out if no issue covers them.",
+    Flaw.NO_QUOTE: "Its quote is not in the plan. Copy a few words of the plan exactly.",
+    Flaw.NO_CRITERIA: "Its body has no list of acceptance criteria.",
+    Flaw.MENTION: "Remove each @name, or put it in backticks if it is code.",
+    Flaw.COMMAND: "No line may be a command for ecos.",
+    Flaw.MARKUP: "Remove HTML, images and invisible text. Put code with < in backticks.",
+    Flaw.ADDRESS: "Remove each link and web address that the plan does not have.",
+    Flaw.HIDDEN_NAME: "Name no repository but these: {repositories}.",
+    Flaw.UNCOVERED: "No issue covers this line. Add it to the lines of one, or to left_out with a "
+    "reason in plain words.",
+}
+"""For the planner. People read the texts of the proposal's comment instead."""
+
+
+def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
+    """The unticked entries of a plan that have no work. One that only groups others is none."""
+    starts = {one.start for one in progress(item, audience.work).tasks if not one.ticked}
+    source = audience.words(ENTRIES.of(audience.state)[item].text) if starts else None
+    entries = outline(read(source), grammar(), WORDS_LIMIT) if source else ()
+    groups = {one.under for one in entries if one.ticked is not None}
+    return [one for place, one in enumerate(entries) if one.start in starts and place not in groups]
+
+
+class Lookups(Passages):
+    """For one split of ``plan``. ``shown``: the items whose words the crew got."""
+
+    def __init__(self, plan: IssueId, context: Context, around: GatherDependencies) -> None:
+        self._plan, self._context, self._around = plan, context, around
+        self._roles: dict[tuple[Actor, RepoId], Permission] = {}
+        self._index: Index[IssueId] | None = None
+        self._asked = 0
+        self.shown: set[IssueId] = set()
+
+    @property
+    def state(self) -> State:
+        return self._context.state
+
+    def words(self, text: TextId | None) -> str | None:
+        return self._context.history.text(text) if text else None
+
+    async def role(self, user: Actor, repo: RepoId) -> Permission:
+        known = self.state.repositories.get(repo)
+        if known is None or known.installation is None:
+            return Permission.NONE
+        if (user, repo) not in self._roles:
+            call = reader.permission_call(known.installation, known.snapshot.name, user.login)
+            self._roles[user, repo] = reader.read_permission(
+                await self._context.send(call), user.id
+            )
+        return self._roles[user, repo]
+
+    async def brief(self, purpose: Purpose) -> Brief | None:
+        """``None`` if the plan has no text. Its ``text`` is empty if an agent may not read it."""
+        audience, app = self._audience(), self._around.app or self.state.app
+        known, linked = audience.state.items.get(self._plan), work_of(self._plan, audience.state)
+        made = briefing.brief(self._plan, purpose, audience, app, linked) if app else None
+        if made is None or known is None or known.body is None:
+            return None
+        lines = open_lines(self._plan, audience)
+        theory = tuple(
+            TheoryFact(FactId(f"T{place}"), Theory.TASK, line.words, ticked=False)
+            for place, line in enumerate(lines[: briefing.THEORY_LIMIT], start=1)
+        )
+        _, body = await self.passages(self._plan)
+        text = replace(body, source=without_sections(body.source or "")).text()
+        work = tuple([await self._readable(one) for one in made.work])
+        omitted = len(lines) - len(theory)
+        return replace(made, theory=theory, work=work, omitted=omitted, text=(text or "").strip())
+
+    async def answer(self, brief: Brief, question: Question) -> str:
+        """As JSON. Implements ``Job.ask``."""
+        answering = self._answer(brief, question)
+        return json_text(await self._context.scheduler.start(answering, persistent=True))
+
+    async def verified(self, proposal: Proposal, brief: Brief) -> Verified:
+        """A model's proposal, verified in a thread, since it is compared with thousands of titles."""
+        return await self._context.in_thread(
+            partial(verify.verify, proposal, brief, self._audience())
+        )
+
+    async def _answer(self, brief: Brief, question: Question) -> object:
+        tools = {
+            Lookup.SEARCH: self._search,
+            Lookup.ITEM: self._item,
+            Lookup.REPOSITORIES: self._repositories,
+            Lookup.README: self._readme,
+        }
+        try:
+            if question.lookup is Lookup.CHECK:
+                found = await self.verified(noun_of(Proposal, question.argument), brief)
+                return {"problems": [*map(self._advice, found.problems[: 4 * MOST_ISSUES])]}
+            self._asked += 1
+            if self._asked > MOST_QUESTIONS:
+                return {"error": "You have used all your lookups. Give your answer now."}
+            return await tools[question.lookup](question.argument[:WORDS_LIMIT])
+        except Outage:
+            return {"error": "GitHub does not give this at present. Go on without it."}
+        except Exception as error:  # noqa: BLE001 it would end the replica
+            self._context.warn(f"split: {question.lookup} failed with {type(error).__name__}")
+            return {"error": "This lookup failed. Go on without it."}
+
+    async def _search(self, words: str) -> object:
+        if self._index is None:
+            self._index = await self._context.in_thread(partial(_index, self._audience()))
+        found = [one for one, _ in self._index.search(terms(words)) if one != self._plan]
+        rows: list[object] = []
+        for item in found[: 3 * RESULTS]:
+            if len(rows) < RESULTS and (row := await self._row(item)):
+                rows.append({**row, "body": plain(row["body"], BODY)})
+        return {"items": rows}
+
+    async def _item(self, name: str) -> object:
+        item = verify.item_named(name, self._audience())
+        row = await self._row(item) if item else None
+        if item is None or row is None:
+            return {"error": "There is no such item that you may read. Write it as repository#12."}
+        audience = self._audience()
+        linked = {
+            "needs": audience.work.needs(item),
+            "part_of": audience.work.parents(item),
+            "work": audience.work.work_of(item),
+        }
+        named = {key: [*map(audience.short, sorted(its)[:LINKS])] for key, its in linked.items()}
+        return {**row, **named}
+
+    async def _row(self, item: IssueId) -> dict[str, Any] | None:
+        """``None`` if the crew may not read it."""
+        if item not in self.state.items:
+            return None
+        title, body = await self.passages(item)
+        audience = self._audience()
+        if not (body.readable and audience.readable(item) and item in audience.state.items):
+            return None
+        self.shown.add(item)
+        return {
+            "item": audience.short(item),
+            "kind": "pull request" if is_pull(item, audience.work) else "issue",
+            "status": audience.work.status(item).value,
+            "title": title.text(),
+            "body": shortened(body.text() or "", TEXT_LIMIT),
+        }
+
+    async def _readable(self, work: WorkFact) -> WorkFact:
+        row = await self._row(work.item)
+        title, body = (row["title"] or "", row["body"]) if row else ("", "")
+        return replace(work, title=plain(title, WORDS_LIMIT), body=plain(body, WORDS_LIMIT))
+
+    async def _repositories(self, _: str) -> object:
+        described: dict[RepoId, str] = {}
+        homes = (self.state.repositories[one].installation for one in self._destinations())
+        for installation in sorted({one for one in homes if one is not None}):
+            described |= await self._descriptions(installation)
+        audience, repos = self._audience(), self._destinations()
+        rows = {
+            audience.repository(one): plain(described.get(one, ""), DESCRIPTION_LIMIT)
+            for one in repos[:REPOSITORIES]
+        }
+        more = {"not_listed": len(repos) - len(rows)} if len(repos) > len(rows) else {}
+        return {"repositories": rows, **more, "skills": verify.known_skills(audience)}
+
+    async def _descriptions(self, installation: InstallationId) -> Mapping[RepoId, str]:
+        """As many as GitHub gives at present."""
+        found: dict[RepoId, str] = {}
+        call: Call | None = reader.installation_repositories_call(installation)
+        for _ in range(_PAGES):
+            if call is None:
+                break
+            outcome = await self._context.send(call)
+            try:
+                found |= reader.read_descriptions(outcome)
+            except Outage:
+                break
+            call = reader.next_page(call, outcome)
+        return found
+
+    async def _readme(self, name: str) -> object:
+        repo = verify.repository_named(name, self._audience())
+        known = self.state.repositories[repo] if repo is not None else None
+        if known is None or known.installation is None:
+            return {"error": f"There is no such repository. Call {Lookup.REPOSITORIES}."}
+        for path in _READMES:
+            call = contents_call(known.installation, known.snapshot.name, path)
+            if (content := read_contents(await self._context.send(call))) is not None:
+                text = without_hidden(content[: 10 * TEXT_LIMIT].decode(errors="replace"))
+                return {"readme": shortened(text, TEXT_LIMIT)}
+        return {"readme": None}
+
+    def _advice(self, problem: Problem) -> dict[str, str]:
+        audience = self._audience()
+        names = ", ".join(map(audience.repository, self._destinations()[:LINKS]))
+        advice = _ADVICE[problem.flaw].format(repositories=names)
+        item = f" The item: {audience.short(problem.item)}." if problem.item else ""
+        return {"key": problem.key, "text": advice + item}
+
+    def _destinations(self) -> list[RepoId]:
+        """The plan's repository, those of its work, and then the others by name."""
+        state = self.state
+        near = {one.repo for one in work_of(self._plan, state)}
+        return sorted(
+            verify.destinations(self._plan, self._audience()),
+            key=lambda repo: (
+                repo != self._plan.repo,
+                repo not in near,
+                str(state.repositories[repo].snapshot.name).casefold(),
+            ),
+        )
+
+    def _audience(self) -> Audience:
+        """It reads texts without the cache, which is not made for threads."""
+        where = self.state.repositories[self._plan.repo].snapshot
+        return Audience(self.state, self._context.history.text, self._context.pages, where)
+
+
+def _index(audience: Audience) -> Index[IssueId]:
+    repos = {*filter(audience.may_name, audience.state.repositories)}
+    seen = (one for one in audience.state.items.values() if one.id.repo in repos)
+    newest = heapq.nlargest(verify.COMPARED, seen, key=lambda one: (one.created_at, one.id))
+
+    def words(text: TextId | None) -> str:
+        return plain((audience.words(text) if text else None) or "", BODY)
+
+    return Index((one.id, terms(words(one.title), words(one.body))) for one in newest)

@@ -1,0 +1,413 @@
+"""Verifies a proposal against the plan and the state. Pure.
+
+An issue with a flaw is dropped, and those that needed it lose only that dependency. A repository or item that the
+plan's readers may not see has the same flaw as one that does not exist.
+"""
+
+import heapq
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from functools import cache
+
+from markdown_it import MarkdownIt
+
+from bot.crews.brief import Brief
+from bot.crews.proposal import (
+    BODY_LIMIT,
+    MOST_ISSUES,
+    QUOTE_LIMIT,
+    TITLE_LIMIT,
+    LeftOut,
+    Proposal,
+    ProposedIssue,
+)
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.say.audience import Audience
+from bot.record.inbound import RepositorySnapshot
+from bot.state.feature_tables.agents import given_profiles
+from bot.state.visibility import may_know
+from bot.text.address import is_addressed
+from bot.text.hidden import without_invisible
+from bot.text.markdown.reader import read
+from bot.text.mentions import TRAIL, Mention, read_reference, sightings
+from bot.text.plain import borrowed, plain
+from bot.text.relations import Grammar
+from bot.text.skills import skill_in
+from bot.text.tfidf import Index, terms
+from bot.vocabulary import IssueId, RepoId, RepoName
+from bot.work.graph import reached
+from bot.work.plan import progress
+from bot.work.status import is_dropped
+
+MOST_SKILLS, MOST_NEEDS = 5, 20
+SAME = 0.8
+"""Titles with at least this cosine, and the same numbers, name the same work."""
+COMPARED = 10_000
+"""How many of the newest items are compared with the proposed titles."""
+SHORTEST_QUOTE = 12
+"""In code points. A whole line of the plan may be shorter."""
+
+_KEY = re.compile(r"N[1-9][0-9]?")
+_SKILL = re.compile(r"\w[\w+#.-]{0,29}")
+_MENTION = re.compile(r"(?<![A-Za-z0-9])@[A-Za-z0-9]")
+_ADDRESS = re.compile(r"(?:(?<![\w+.-])[a-z][\w+.-]*://|\bwww\.|\bmailto:)\S+", re.IGNORECASE)
+_REFERENCE = re.compile(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
+_LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
+_KIND = r"(?:repo|repository|dépôt)"
+
+
+class Flaw(StrEnum):
+    MALFORMED = "malformed"
+    """Its key is invalid or taken, its title is empty, or a skill is not one word."""
+    TOO_LONG = "too-long"
+    """Its title, body, skills or dependencies."""
+    TOO_MANY = "too-many"
+    REPOSITORY = "repository"
+    """It is none of :func:`destinations`."""
+    UNKNOWN_ITEM = "unknown-item"
+    CYCLE = "cycle"
+    DUPLICATE = "duplicate"
+    NO_QUOTE = "no-quote"
+    NO_CRITERIA = "no-criteria"
+    MENTION = "mention"
+    COMMAND = "command"
+    MARKUP = "markup"
+    """HTML, an image, or anything else that a reader would not see."""
+    ADDRESS = "address"
+    """A link or address that the plan does not have."""
+    HIDDEN_NAME = "hidden-name"
+    UNCOVERED = "uncovered"
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """It has no words of a model. ``key``: the issue's, if that is valid, or the id of an uncovered line.
+
+    ``item``: the existing item that the issue repeats, or that would wait for it.
+    """
+
+    key: str
+    flaw: Flaw
+    item: IssueId | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Checked:
+    """An issue that may be filed in ``repo``. It depends on the proposed issues ``after``, and on ``waits_for``."""
+
+    issue: ProposedIssue
+    repo: RepoId
+    after: tuple[str, ...]
+    waits_for: tuple[IssueId, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Verified:
+    """``issues``: each after those that it needs. ``left_out``: every open line that none of them covers."""
+
+    issues: tuple[Checked, ...]
+    left_out: tuple[LeftOut, ...]
+    problems: tuple[Problem, ...]
+
+
+def verify(
+    proposal: Proposal, brief: Brief, audience: Audience, *, by_model: bool = True
+) -> Verified:
+    """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work."""
+    verifier = _Verifier(proposal, brief, audience, by_model)
+    kept, problems = dict[str, Checked](), list[Problem]()
+    keys = Counter(one.key for one in proposal.issues)
+    for place, issue in enumerate(proposal.issues):
+        key = issue.key if _KEY.fullmatch(issue.key) else ""
+        if place >= MOST_ISSUES:
+            problems.append(Problem(key, Flaw.TOO_MANY))
+        elif not key or keys[key] > 1:
+            problems.append(Problem(key, Flaw.MALFORMED))
+        elif found := [*verifier.problems(issue)]:
+            problems += found
+        else:
+            kept[key] = verifier.checked(issue)
+    for problem in verifier.duplicates([*kept.values()]) if by_model else ():
+        problems.append(problem)
+        del kept[problem.key]
+    after = {key: [one for one in checked.after if one in kept] for key, checked in kept.items()}
+    cyclic = [key for key in kept if any(key in _below(one, after) for one in after[key])]
+    problems += (Problem(key, Flaw.CYCLE) for key in cyclic)
+    issues = _ordered({key: one for key, one in kept.items() if key not in cyclic})
+    covered = {line for one in issues for line in one.issue.lines}
+    reasons = {one.line: verifier.reason(one.why) for one in proposal.left_out}
+    left_out = tuple(
+        LeftOut(line.id, reasons.get(line.id, ""))
+        for line in brief.theory
+        if line.id not in covered
+    )
+    meant = {line for one in proposal.issues for line in one.lines}
+    unexplained = (one.line for one in left_out if by_model and not (one.why or one.line in meant))
+    problems += (Problem(line, Flaw.UNCOVERED) for line in unexplained)
+    return Verified(issues, left_out, tuple(dict.fromkeys(problems)))
+
+
+def destinations(plan: IssueId, audience: Audience) -> list[RepoId]:
+    """Where ecos can file issues that the readers of ``plan`` may see, and whose readers may see ``plan``."""
+    state = audience.state
+    return [
+        repo
+        for repo, one in state.repositories.items()
+        if one.installation is not None
+        and not (one.snapshot.archived or state.suspended(one.installation))
+        and audience.may_name(repo)
+        and may_know(state, plan.repo, repo)
+    ]
+
+
+def known_skills(audience: Audience) -> list[str]:
+    """Those that somebody on the roster has."""
+    profiles = given_profiles(audience.state).values()
+    return sorted({skill for profile in profiles for skill, _ in profile.skills})
+
+
+def repository_named(words: str, audience: Audience) -> RepoId | None:
+    """``None`` also if the readers may not see it."""
+    owner, _, name = words.strip().rpartition("/")
+    names = name_lookup.names_in(audience.where, audience.state)
+    meant = RepoName(owner, name) if owner else names.meant(name.casefold())
+    known = audience.state.meant(meant) if meant else None
+    return known.snapshot.id if known and audience.may_name(known.snapshot.id) else None
+
+
+def item_named(words: str, audience: Audience) -> IssueId | None:
+    """``None`` also if the readers may not see it."""
+    mention = read_reference(words.strip(), 0, _grammar(audience))
+    return _item(mention, audience) if mention else None
+
+
+def _item(mention: Mention, audience: Audience) -> IssueId | None:
+    found = name_lookup.look_up(mention, audience.where, audience.state)
+    known = found is not None and found[1] in audience.state.items and audience.readable(found[1])
+    return found[1] if found and known else None
+
+
+def _grammar(audience: Audience) -> Grammar:
+    assert audience.state.app is not None, "no draft is made before ecos knows its account"
+    return name_lookup.grammar_of(audience.state, audience.state.app, audience.where)
+
+
+class _Verifier:
+    def __init__(
+        self, proposal: Proposal, brief: Brief, audience: Audience, by_model: bool
+    ) -> None:
+        self._brief, self._audience, self._by_model = brief, audience, by_model
+        self._state, self._keys = audience.state, {one.key for one in proposal.issues}
+        self._destinations = destinations(brief.target, audience)
+        self._plan = f"{brief.title}\n{brief.text}"
+        self._words = _bare(self._plan)
+
+    def problems(self, issue: ProposedIssue) -> Iterator[Problem]:
+        for flaw in self._flaws(issue):
+            yield Problem(issue.key, flaw)
+        repo = repository_named(issue.repository, self._audience)
+        for name in issue.needs[:MOST_NEEDS]:
+            if name in self._keys:
+                continue
+            item = item_named(name, self._audience)
+            if item is None or (repo is not None and not may_know(self._state, item.repo, repo)):
+                yield Problem(issue.key, Flaw.UNKNOWN_ITEM)
+            elif self._brief.target in {item, *reached(item, self._audience.work.awaited)}:
+                yield Problem(issue.key, Flaw.CYCLE, item)
+
+    def checked(self, issue: ProposedIssue) -> Checked:
+        """For an issue without problems. Names are then written as ecos writes them."""
+        audience, lines = self._audience, {one.id for one in self._brief.theory}
+        repo = repository_named(issue.repository, audience)
+        assert repo is not None
+        after = tuple(dict.fromkeys(one for one in issue.needs if one in self._keys))
+        named = (item_named(one, audience) for one in issue.needs if one not in after)
+        items = tuple(dict.fromkeys(filter(None, named)))
+        skills, known = dict.fromkeys(map(skill_in, issue.skills)), known_skills(audience)
+        cleaned = replace(
+            issue,
+            repository=str(audience.repository(repo)),
+            title=" ".join(issue.title.split()),
+            body=issue.body.strip(),
+            skills=tuple(one for one in skills if one in known or not (known and self._by_model)),
+            needs=(*after, *(str(audience.short(one)) for one in items)),
+            quote=borrowed(issue.quote),
+            lines=tuple(one for one in dict.fromkeys(issue.lines) if one in lines),
+        )
+        return Checked(cleaned, repo, after, items)
+
+    def reason(self, why: str) -> str:
+        """Empty if it has a flaw."""
+        line = plain(why, QUOTE_LIMIT)
+        return "" if any(self._text_flaws(line, self._audience)) else line
+
+    def duplicates(self, issues: Sequence[Checked]) -> Iterator[Problem]:
+        """Each is compared with the plan's work, and with the items and earlier proposed issues of its repository."""
+        audience, state, plan = self._audience, self._state, self._brief.target
+        repos, work = {one.repo for one in issues}, progress(plan, audience.work).items
+        near = (one for one in state.items.values() if one.id.repo in repos)
+        newest = heapq.nlargest(COMPARED, near, key=lambda one: (one.created_at, one.id))
+        others = sorted(work.union(one.id for one in newest) - {plan})
+        titles: dict[IssueId | int, str] = {
+            one: audience.words(state.items[one].title) or ""
+            for one in others
+            if one in state.items and not is_dropped(one, state)
+        }
+        titles |= {place: one.issue.title for place, one in enumerate(issues)}
+        index = Index((key, terms(title)) for key, title in titles.items())
+        for place, one in enumerate(issues):
+            for other, score in index.search(terms(one.issue.title)):
+                if score < SAME:
+                    break
+                if isinstance(other, int):
+                    item, counts = None, other < place and issues[other].repo == one.repo
+                else:
+                    item, counts = other, other.repo == one.repo or other in work
+                if counts and _numbers(titles[other]) == _numbers(one.issue.title):
+                    yield Problem(one.issue.key, Flaw.DUPLICATE, item)
+                    break
+
+    def _flaws(self, issue: ProposedIssue) -> Iterator[Flaw]:
+        sizes = map(len, (issue.title, issue.body, issue.skills, issue.needs))
+        limits = TITLE_LIMIT, BODY_LIMIT, MOST_SKILLS, MOST_NEEDS
+        if any(size > limit for size, limit in zip(sizes, limits, strict=True)):
+            yield Flaw.TOO_LONG
+            return
+        if not (issue.title.strip() and all(_SKILL.fullmatch(skill_in(s)) for s in issue.skills)):
+            yield Flaw.MALFORMED
+        if self._by_model and not self._is_quoted(issue.quote):
+            yield Flaw.NO_QUOTE
+        if self._by_model and not _LIST.search(issue.body):
+            yield Flaw.NO_CRITERIA
+        repo, there = repository_named(issue.repository, self._audience), self._audience
+        if repo is None or repo not in self._destinations:
+            yield Flaw.REPOSITORY
+        else:
+            where = self._state.repositories[repo].snapshot
+            there = Audience(self._state, there.words, there.pages, where)
+        for text in (issue.title, issue.body, *issue.skills):
+            yield from self._text_flaws(text, there)
+
+    def _is_quoted(self, quote: str) -> bool:
+        words = _bare(quote)
+        if len(words) >= SHORTEST_QUOTE and words in self._words:
+            return True
+        return any(words == _bare(line.words) for line in self._brief.theory)
+
+    def _text_flaws(self, text: str, there: Audience) -> Iterator[Flaw]:
+        """``there``: its readers once it is filed."""
+        prose, links, hides = _rendered(text)
+        if hides or without_invisible(text) != text:
+            yield Flaw.MARKUP
+        if _MENTION.search(prose):
+            yield Flaw.MENTION
+        slug = self._state.app.slug if self._state.app else "ecos"
+        if any(is_addressed(line, slug) for line in f"{text}\n{prose}".splitlines()):
+            yield Flaw.COMMAND
+        addresses = (one.rstrip(f"{TRAIL}`>") for one in _ADDRESS.findall(f"{text}\n{prose}"))
+        if self._by_model and not {*links, *addresses} <= self._addresses():
+            yield Flaw.ADDRESS
+        if not self._cites_known(text, prose, there):
+            yield Flaw.UNKNOWN_ITEM
+        if any(self._names(f"{text}\n{prose}", one) for one in self._hidden(there)):
+            yield Flaw.HIDDEN_NAME
+
+    def _addresses(self) -> set[str]:
+        return {one.rstrip(f"{TRAIL}`>") for one in _ADDRESS.findall(self._plan)}
+
+    def _cites_known(self, text: str, prose: str, there: Audience) -> bool:
+        """Whether each reference means the same known item in the proposal and in the filed issue."""
+        grammar = _grammar(self._audience)
+        found = [one.mention for line in read(text).lines for one in sightings(line, text, grammar)]
+        written = [read_reference(one, 0, grammar) for one in _REFERENCE.findall(prose)]
+        return all(
+            one and (item := _item(one, self._audience)) and item == _item(one, there)
+            for one in (*found, *written)
+        )
+
+    def _hidden(self, there: Audience) -> Iterator[RepositorySnapshot]:
+        for repo, one in self._state.repositories.items():
+            if not (self._audience.may_name(repo) and there.may_name(repo)):
+                yield one.snapshot
+
+    def _names(self, text: str, hidden: RepositorySnapshot) -> bool:
+        """A name that the plan has, or that a visible repository has too, reveals nothing."""
+        name, folded = hidden.name.name, text.casefold()
+        if name.casefold() not in folded:
+            return False
+        if _has(text, re.escape(str(hidden.name))):
+            return not _has(self._plan, re.escape(str(hidden.name)))
+        word = re.escape(name)
+        if repository_named(name, self._audience) not in (None, hidden.id) or _has(
+            self._plan, word
+        ):
+            return False
+        if not name.isalpha():
+            return _has(text, word)
+        # It may be an ordinary word, unless it has the name's capitals within a sentence.
+        spelled = rf"(?<=\w )(?-i:{word})" if name.istitle() else f"(?-i:{word})"
+        called = rf"`{word}`|{word} ?#[0-9]+|{word} {_KIND}|{_KIND} {word}"
+        return _has(text, called if name.islower() else f"{called}|{spelled}")
+
+
+def _has(text: str, name: str) -> bool:
+    return re.search(rf"(?<![^\W_])(?:{name})(?![^\W_])", text, re.IGNORECASE) is not None
+
+
+def _rendered(text: str) -> tuple[str, list[str], bool]:
+    """What GitHub prints of ``text`` outside of code, the targets of its links, and whether it hides anything."""
+    found: dict[str, object] = {}
+    blocks = _parser().parse(text, found)
+    tokens = [one for block in blocks for one in (block, *(block.children or ()))]
+    hides = "references" in found or any(
+        one.type in ("html_block", "html_inline", "image")
+        or "title" in one.attrs
+        or (one.type == "fence" and len(one.info.split()) > 1)
+        for one in tokens
+    )
+    prose = "\n".join(one.content for one in tokens if one.type == "text")
+    links = [str(one.attrs["href"]) for one in tokens if one.type == "link_open"]
+    return prose, links, hides or without_invisible(prose) != prose
+
+
+@cache
+def _parser() -> MarkdownIt:
+    return MarkdownIt("commonmark").enable("table")
+
+
+def _bare(text: str) -> str:
+    """Only the words, so that a quote need not repeat Markdown."""
+    return " ".join(re.findall(r"[^\W_]+", text.casefold()))
+
+
+def _numbers(title: str) -> set[str]:
+    return {*re.findall("[0-9]+", title)}
+
+
+def _below(key: str, after: Mapping[str, Sequence[str]]) -> set[str]:
+    """``key``, and all that it needs."""
+    found = [key]
+    for one in found:
+        found.extend(other for other in after[one] if other not in found)
+    return {*found}
+
+
+def _ordered(issues: Mapping[str, Checked]) -> tuple[Checked, ...]:
+    """In the proposal's order as far as dependencies allow, and without those on dropped issues."""
+    placed: dict[str, Checked] = {}
+
+    def place(key: str) -> None:
+        one = issues[key]
+        after = tuple(other for other in one.after if other in issues)
+        for other in after:
+            if other not in placed:
+                place(other)
+        needs = (*after, *one.issue.needs[len(one.after) :])
+        placed.setdefault(key, replace(one, issue=replace(one.issue, needs=needs), after=after))
+
+    for key in issues:
+        place(key)
+    return tuple(placed.values())
