@@ -59,6 +59,7 @@ class Repository:
     archived: bool = False
     fork: bool = False
     topics: tuple[str, ...] = ()
+    description: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

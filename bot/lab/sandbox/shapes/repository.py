@@ -80,7 +80,7 @@ def repository(store: Store, repo: Repository) -> Json:
         "ssh_url": f"git@{host}:{full}.git",
         "svn_url": web,
         "mirror_url": None,
-        "description": None,
+        "description": repo.description,
         "homepage": None,
         "language": None,
         "license": None,

@@ -52,6 +52,7 @@ class SeedRepository:
     fork: bool = False
     archived: bool = False
     topics: tuple[str, ...] = ()
+    description: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +110,8 @@ def _user(login: str, one: Table) -> SeedUser:
 
 
 def _repository(name: str, one: Table) -> SeedRepository:
-    one.allow(("visibility",), ("roles", "issues", "installed", "fork", "archived", "topics"))
+    optional = ("roles", "issues", "installed", "fork", "archived", "topics", "description")
+    one.allow(("visibility",), optional)
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
         raise one.entry.mistake(f"{name} is not owner/name")
@@ -123,6 +125,7 @@ def _repository(name: str, one: Table) -> SeedRepository:
         fork=one.flag("fork", default=False),
         archived=one.flag("archived", default=False),
         topics=tuple(row.text() for row in one["topics"].rows("[backend]")),
+        description=one.maybe("description"),
     )
 
 
