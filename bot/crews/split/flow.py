@@ -33,6 +33,8 @@ REPAIRS = 1
 """How often an agent without tools may correct an answer that cannot be read."""
 ROOM = 1_500
 """Tokens of the context that answers of tools leave free for the definitions of tools, and for their calls."""
+ISSUE_TOKENS = 330
+"""Estimated, for one proposed issue. The planner is asked for no more issues than fit into one answer."""
 
 _PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
 _ARGUMENTS = {
@@ -185,7 +187,8 @@ class _Split:
                 for one in brief.work
             ],
         }
-        task = _PROMPTS[part]["description"].format(issues=MOST_ISSUES, title=TITLE_LIMIT)
+        most = min(MOST_ISSUES, max(1, self.client.model.answer_tokens // ISSUE_TOKENS))
+        task = _PROMPTS[part]["description"].format(issues=most, title=TITLE_LIMIT)
         blocks = [task, _block(json_text(data))]
         blocks += ["What the planner looked up:", _block("\n".join(results))] if results else []
         blocks += [order, _block(json_text(more)) if more else ""]

@@ -184,7 +184,8 @@ class DemoRun:
 class Variant:
     """``sabotage``, ``chaos`` and ``poll`` work with one replica only.
 
-    ``timeouts`` and ``allowance`` replace the demo's own for the bot, and the sandbox's rate limits.
+    ``timeouts`` and ``allowance`` replace the demo's own for the bot, and the sandbox's rate limits. ``crews``: the
+    user's own model.
     """
 
     sabotage: Sabotage | None = None
@@ -195,6 +196,7 @@ class Variant:
     poll: PollAs | None = None
     timeouts: app.Timeouts | None = None
     allowance: Limits | None = None
+    crews: CrewSettings | None = None
 
 
 @asynccontextmanager
@@ -223,7 +225,7 @@ async def demo_run(
             host="127.0.0.1",
             port=0,
             policy=policy_of(story),
-            crews=crews_available(),
+            crews=variant.crews or crews_available(),
             research=stand_ins_at(box.url),
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None

@@ -245,12 +245,13 @@ class Lookups(Passages):
         known = self.state.repositories[repo] if repo is not None else None
         if known is None or known.installation is None:
             return {"error": f"There is no such repository. Call {Lookup.REPOSITORIES}."}
+        named = {"repository": self._audience().repository(known.snapshot.id)}
         for path in _READMES:
             call = contents_call(known.installation, known.snapshot.name, path)
             if (content := read_contents(await self._context.send(call))) is not None:
                 text = without_hidden(content[: 10 * TEXT_LIMIT].decode(errors="replace"))
-                return {"readme": shortened(text, TEXT_LIMIT)}
-        return {"readme": None}
+                return {**named, "readme": shortened(text, TEXT_LIMIT)}
+        return {**named, "readme": None}
 
     def _advice(self, problem: Problem) -> dict[str, str]:
         audience = self._audience()
