@@ -24,7 +24,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links references fuzz reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links matching references fuzz reach clients bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -203,6 +203,9 @@ test-redis: setup ## all tests of the bus with the newest Redis of conda-forge (
 links: setup ## how many links of labelled texts are found: TEXTS=FILE for another file or story
 	@$(BIN)/python -m tests.text.judge $(TEXTS)
 	@$(if $(TEXTS),,$(BIN)/python -m tests.text.recorded)
+
+matching: setup ## how well words alone match labelled plans with their work: PLANS=FOLDER for others
+	@$(BIN)/python -m tests.crews.judge $(PLANS)
 
 references: setup ## how well labelled references are checked, with stand-ins for arXiv and Crossref
 	@$(BIN)/python -m tests.features.drafts.research.judge

@@ -6,6 +6,8 @@ import os
 import subprocess
 import tempfile
 import time
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +18,7 @@ from bot.config.crews import crew_python
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
 from bot.crews.pipe import SWITCHES
 from bot.crews.port import Job, Step
-from bot.crews.settings import UNBOUNDED, CrewSettings
+from bot.crews.settings import UNBOUNDED, CrewSettings, Model
 from bot.crews.shell import CrewPool
 from bot.record.draft import Engine, Purpose, Spent
 from bot.vocabulary import (
@@ -30,6 +32,7 @@ from bot.vocabulary import (
     RepoId,
     Visibility,
 )
+from tests.crews.provider import Provider
 
 NAMES = (
     *("amber", "basil", "cedar", "delta", "ember", "fjord", "grove", "heron", "ivory", "jetty"),
@@ -71,13 +74,24 @@ def _plan() -> Brief:
 
 
 JOB = Job(
-    DraftId("0badcafe"), _plan(), (), Spent(calls=24, tokens=0, millis=600_000, micros=UNBOUNDED)
+    DraftId("0badcafe"),
+    _plan(),
+    (),
+    Spent(calls=24, tokens=200_000, millis=600_000, micros=UNBOUNDED),
 )
 
 
-def house() -> CrewPool:
+@asynccontextmanager
+async def house() -> AsyncIterator[CrewPool]:
+    """Crews whose model is a server on loopback that answers at once."""
     path = (("PATH", os.environ.get("PATH", "")),)
-    return CrewPool(CrewSettings(crew_python(), deadline=Duration(120_000), environment=path))
+    with Provider() as provider:
+        model, deadline = Model("openai/fake", provider.url), Duration(120_000)
+        crews = CrewPool(CrewSettings(crew_python(), model, deadline=deadline, environment=path))
+        try:
+            yield crews
+        finally:
+            await crews.close()
 
 
 def run(size: Size) -> dict[str, Any]:
@@ -100,7 +114,7 @@ def run(size: Size) -> dict[str, Any]:
             **beside.ratios(rows),
         },
         "notes": {
-            "model": "extractive: answers from the brief, in the crew's process",
+            "model": "a server on loopback that compares words",
             "brief": f"{ITEMS} items of a plan, {ITEMS} of work",
             "at once": 2,
             "at ease": beside.EASE,
@@ -113,14 +127,14 @@ _DRAFTS = ("first draft", "next drafts", "20 drafts at once")
 
 async def _drafts(rows: Rows, size: Size) -> None:
     os.sched_setaffinity(0, machine.CORES)
-    crews, dirty = house(), list[float]()
+    dirty = list[float]()
 
     def stepped(step: Step) -> None:
         pipe = crews._pipe  # noqa: SLF001 to measure its processes
         if step.name == "matching" and pipe is not None and pipe._process is not None:  # noqa: SLF001
             dirty.extend(map(_private_dirty_mb, _children(pipe._process.pid)))  # noqa: SLF001
 
-    try:
+    async with house() as crews:
         rows.add("first draft", {"first_s": await _timed(crews)})
         alone = sorted([await _timed(crews) * 1000 for _ in range(size.drafts)])
         rows.add("next drafts", {"p50_ms": percentile(alone, 0.5), "p99_ms": alone[-1]})
@@ -141,8 +155,6 @@ async def _drafts(rows: Rows, size: Size) -> None:
                 "supervisor_resident_mb": resident,
             },
         )
-    finally:
-        await crews.close()
 
 
 async def _timed(crews: CrewPool) -> float:

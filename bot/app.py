@@ -35,7 +35,7 @@ from bot.config.folder import own_writes_in, replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.salts import salt
 from bot.config.settings import Settings
-from bot.crews.matching import TitleMatcher
+from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured
@@ -208,7 +208,7 @@ class Bot:
         queues = self.messaging.dispatchers
         pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS], adapters.now)
         self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
-        self.crews: Crews = TitleMatcher()
+        self.crews: Crews = WordMatcher()
         queued: Crews = self.crews
         if settings.crews is not None:
             self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)

@@ -90,7 +90,7 @@ def outcome(done: Sequence[Step]) -> tuple[Pair, ...] | None:
 def finished(
     done: Sequence[Step], brief: Brief, trouble: str | None, fault: CrewFault | None
 ) -> Finished:
-    """The crew's pairs, even if a second round failed; without any review, those with similar titles."""
+    """The crew's pairs, even if a second round failed; without any review, those with similar words."""
     line = trouble and " ".join(trouble.split())[:TROUBLE]
     if brief.text and (proposal := split.proposed(done)):
         return Finished((), Engine.CREW, line, proposal=proposal)

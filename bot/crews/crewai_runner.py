@@ -14,7 +14,6 @@ import yaml
 from crewai import Agent, Crew, Process, Task
 from crewai.tasks import TaskOutput
 
-from bot.crews import extractive
 from bot.crews.answers import Matching, Part, Review, answer_block, checked, read_answers
 from bot.crews.brief import Brief
 from bot.crews.course import Stage
@@ -23,9 +22,8 @@ from bot.crews.metered import metered
 from bot.crews.model_client import ModelClient
 from bot.crews.port import Step
 from bot.crews.prompt_data import data_block
-from bot.crews.settings import EXTRACTIVE, Model
+from bot.crews.settings import Model
 from bot.crews.strict_json import MalformedJson
-from bot.crews.tape import Answered
 
 _WORDS = Path(__file__).parent / "prompts"
 _AGENTS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "agents.yaml").read_text("utf-8"))
@@ -39,7 +37,7 @@ def preload(model: Model) -> None:
     """Import what a run needs, so that runs start faster. If a provider is not installed, its run reports that."""
     provider = route(model).provider
     _imports("crewai.skills.tool")
-    if model.name != EXTRACTIVE and not model.replay:
+    if not model.replay:
         _imports("httpcore")
         if provider == "openai" or not _imports(f"crewai.llms.providers.{provider}.completion"):
             _imports("crewai.llms.providers.openai.completion")
@@ -130,8 +128,4 @@ def _guard(stage: Stage, brief: Brief, answers: Sequence[str]) -> Guard:
 
 
 def _model(part: Part, client: ModelClient) -> Any:
-    if client.model.name == EXTRACTIVE:
-        return metered(
-            client, ask=lambda asked: Answered(*extractive.answer(part, asked.question.messages))
-        )
     return metered(client, Matching if part is Part.MATCHING else Review)

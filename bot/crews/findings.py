@@ -16,9 +16,11 @@ class Finding(StrEnum):
     UNDERWAY = "underway"
     """Some of the work is open."""
     MISSING = "missing"
-    """No work was found."""
+    """No work was identified, whatever the box says."""
     CONTRADICTION = "contradiction"
-    """Ticked though work is open or none was found, or not ticked though all of the work is closed."""
+    """Ticked though work is open or all was dropped, or not ticked though all of the work is closed."""
+    DOUBT = "doubt"
+    """The same, but only if work that has similar words is really the item's."""
     UNPLANNED = "unplanned"
     """Linked work for which no item of the plan was found."""
 
@@ -37,16 +39,16 @@ def counts(work: WorkFact) -> bool:
     return not (work.not_planned or (work.pull_request and work.state is ItemState.CLOSED))
 
 
-def findings(brief: Brief, pairs: Iterable[Pair]) -> tuple[Found, ...]:
+def findings(brief: Brief, pairs: Iterable[Pair], *, guessed: bool = False) -> tuple[Found, ...]:
     """One result for each item that plans something, in the plan's order, then the work that matches no item.
 
-    Work that an item names always belongs to it; ``pairs`` adds more.
+    Work that an item names always belongs to it; ``pairs`` adds more. ``guessed``: they come from comparing words.
     """
     paired = {*pairs, *(Pair(item.id, work) for item in brief.theory for work in item.refers)}
     matched = {pair.work for pair in paired}
     others = (work for work in brief.work if work.id not in matched and counts(work))
     return (
-        *_items(brief, paired),
+        *(_doubted(one) if guessed else one for one in _items(brief, paired)),
         *(Found(Finding.UNPLANNED, None, (work,)) for work in others),
     )
 
@@ -61,6 +63,16 @@ def _items(brief: Brief, pairs: Collection[Pair]) -> Iterator[Found]:
             yield Found(_finding(item, works), item, works)
 
 
+def _doubted(found: Found) -> Found:
+    """Only work that the plan names proves a contradiction."""
+    item = found.item
+    if item is None or found.finding is not Finding.CONTRADICTION:
+        return found
+    named = [work for work in found.works if work.id in item.refers]
+    sure = _finding(item, named) is Finding.CONTRADICTION
+    return found if sure else Found(Finding.DOUBT, item, found.works)
+
+
 def _plans(item: TheoryFact, brief: Brief) -> bool:
     """Whether the item is work to do: it has no items below it, and is a task if the plan has tasks."""
     if any(other.under == item.id for other in brief.theory):
@@ -68,10 +80,10 @@ def _plans(item: TheoryFact, brief: Brief) -> bool:
     return item.kind is Theory.TASK or all(one.kind is not Theory.TASK for one in brief.theory)
 
 
-def _finding(item: TheoryFact, works: Iterable[WorkFact]) -> Finding:
+def _finding(item: TheoryFact, works: Collection[WorkFact]) -> Finding:
     states = {work.state for work in works if counts(work)}
     if not states:
-        return Finding.CONTRADICTION if item.ticked else Finding.MISSING
+        return Finding.CONTRADICTION if item.ticked and works else Finding.MISSING
     is_open = ItemState.OPEN in states
     if item.ticked is is_open:
         return Finding.CONTRADICTION

@@ -1,119 +1,73 @@
-"""Matches work with items of a plan by comparing titles, without a model.
-
-Deterministic. A work's body must never count for more than a hint beside its title, since anybody may write it.
-"""
+"""Matches work with lines of a plan by comparing their words, without a model. Deterministic."""
 
 import re
-from collections import Counter
-from collections.abc import Callable
-from collections.abc import Set as AbstractSet
-from itertools import chain
-from math import fsum, log
+from collections import defaultdict
+from collections.abc import Callable, Iterator
 
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import Engine
-from bot.text.words import keys, stem
+from bot.text.tfidf import Index, Terms, terms
+from bot.vocabulary import FactId, ItemState
 
-THRESHOLD = 0.55
-"""Similarity from which two titles match; chosen with the labelled briefs of ``tests/crews``."""
-BODY_WEIGHT = 0.25
-"""The weight of a shared word that only the work's body has."""
+THRESHOLD = 0.17
+"""The lowest score of a pair."""
+NEAR_BEST = 0.8
+"""Further work for a line needs this share of the line's best score."""
+AGAINST_BOX = 0.5
+"""The lowest score of a pair that shares one word and contradicts the line's box. Most boxes are right."""
 
-_NUMBER = re.compile(r"(?<![#\w])[0-9]+(?:[.,][0-9]+)*")
-_UNDOING = frozenset(
-    stem(word)
-    for word in (
-        *("remove", "removal", "drop", "delete", "revert", "deprecate", "disable", "forbid"),
-        *("supprimer", "suppression", "retirer", "retrait", "enlever", "annuler", "annulation"),
-        *("desactiver", "abandonner", "interdire"),
-    )
-)
-"""Removing a thing is not the same as making it."""
-_ASPECTS = frozenset(
-    stem(word)
-    for word in (
-        *("test", "tests", "testing", "document", "documentation", "docs", "doc", "benchmark"),
-        *("bench", "typo", "crash", "bug", "flaky", "fix", "release", "translate", "translation"),
-        *("lint", "rename", "refactor", "design", "review", "example"),
-        *("tester", "documenter", "coquille", "plantage", "correctif", "corriger", "traduire"),
-        *("traduction", "renommer", "exemple", "publier", "relecture"),
-    )
-)
-"""Words that change what a title is about: the tests of a parser are not the parser."""
+_VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)+")
 
 
 def alike(brief: Brief) -> tuple[Pair, ...]:
-    """The pairs with similar titles, in the order of the work.
+    """The pairs with similar words, in the order of the work.
 
-    Each work is paired with the one item that is most similar. Lines that only name items are not compared, nor is work
-    that a task or a heading names.
+    Work gets its best line; of equal ones the first task. It also gets each line whose best work it is, if its
+    title has several of that line's words. Lines that only name items are not compared, nor is work that a task or a
+    heading names.
     """
-    named = {
-        work for item in brief.theory if item.kind is not Theory.REFERENCE for work in item.refers
-    }
-    scale = _Scale(brief)
-    found = (scale.best(work) for work in brief.work if work.id not in named)
-    return tuple(pair for pair in found if pair is not None)
+    candidates = [*_candidates(brief)]
+    tasks = {line.id for line in brief.theory if line.kind is Theory.TASK}
+    best = defaultdict[FactId, float](float)
+    for pair, score, _ in candidates:
+        best[pair.theory] = max(best[pair.theory], score)
+    first = {pair.work: pair for pair, _, _ in reversed(candidates)}
+    return tuple(
+        pair
+        for pair, score, in_title in candidates
+        if (pair == first[pair.work] and score >= NEAR_BEST * best[pair.theory])
+        or (in_title > 1 and score == best[pair.theory] and pair.theory in tasks)
+    )
 
 
-class _Scale:
-    """The weight of each word of a brief: the more of its texts contain a word, the less it weighs."""
-
-    def __init__(self, brief: Brief) -> None:
-        items = [
-            (item, {*keys(item.words)})
-            for item in brief.theory
-            if item.kind is not Theory.REFERENCE
-        ]
-        texts = [*(words for _, words in items), *({*keys(fact.title)} for fact in brief.work)]
-        seen = Counter(chain.from_iterable(texts))
-        self.weights = {word: log(1 + len(texts) / times) for word, times in seen.items()}
-        self.items = [(item, words, self._weight(words)) for item, words in items]
-
-    def best(self, work: WorkFact) -> Pair | None:
-        """The item most similar to ``work``; if two are equal, the task, then the first."""
-        title, body = {*keys(work.title)}, {*keys(work.body)}
-        whole = self._weight(title)
-        best: Pair | None = None
-        rank = (THRESHOLD, False)
-        for item, words, weight in self.items:
-            shared = words & title
-            if (
-                not shared
-                or _another(item, words, title)
-                or _numbered_otherwise(item, work, len(shared))
-            ):
-                continue
-            part = self._weight(shared)
-            hint = BODY_WEIGHT * self._weight((words - title) & body)
-            likeness = 0.6 * min(1.0, (part + hint) / weight) + 0.4 * part / whole
-            if (likeness, item.kind is Theory.TASK) > rank:
-                rank = (likeness, item.kind is Theory.TASK)
-                best = Pair(item.id, work.id)
-        return best
-
-    def _weight(self, words: AbstractSet[str]) -> float:
-        """The sum is exact, so it does not depend on the order of a set."""
-        return fsum(self.weights[word] for word in words)
+def _candidates(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
+    """Each possible pair, its score, and how many of the line's words the title has. Each work's best is first."""
+    lines = [
+        one for kind in (Theory.TASK, Theory.HEADING) for one in brief.theory if one.kind is kind
+    ]
+    named = {work for line in lines for work in line.refers}
+    texts: dict[TheoryFact | WorkFact, Terms] = {line: terms(line.words) for line in lines}
+    texts |= {work: terms(work.title, work.body) for work in brief.work}
+    index = Index(texts.items())
+    for work in brief.work:
+        for line, score in () if work.id in named else index.search(texts[work]):
+            if score < THRESHOLD:
+                break
+            if isinstance(line, TheoryFact) and not _other_version(line, work):
+                shared = len(texts[line].keys() & texts[work].keys())
+                against = line.ticked is (work.state is ItemState.OPEN)
+                if shared > 1 or not against or score >= AGAINST_BOX:
+                    yield Pair(line.id, work.id), score, len(texts[line].keys() & terms(work.title))
 
 
-def _numbered_otherwise(item: TheoryFact, work: WorkFact, shared: int) -> bool:
-    """True for ``Upgrade to 3.13`` and ``Upgrade to 3.12``; with one ``shared`` word, also if only one has a number."""
-    ours, theirs = (set(_NUMBER.findall(text)) for text in (item.words, work.title))
-    return bool(ours or theirs if shared == 1 else ours and theirs) and ours.isdisjoint(theirs)
+def _other_version(line: TheoryFact, work: WorkFact) -> bool:
+    """True for ``Upgrade to 3.13`` and ``Upgrade to 3.12``: numbers are no keys."""
+    ours, theirs = ({*_VERSION.findall(text)} for text in (line.words, work.title))
+    return bool(ours and theirs) and ours.isdisjoint(theirs)
 
 
-def _another(item: TheoryFact, words: AbstractSet[str], title: AbstractSet[str]) -> bool:
-    """True if the two are about different things although they share words."""
-    if (words ^ title) & _ASPECTS or bool(words & _UNDOING) != bool(title & _UNDOING):
-        return True
-    if len(words & title) > 1:
-        return False
-    return len(words) + len(title) > (2 if item.kind is Theory.HEADING else 3)
-
-
-class TitleMatcher:
+class WordMatcher:
     """Implements :class:`bot.crews.port.Crews` without a process or a model, for when no crew is set up."""
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:

@@ -1,6 +1,6 @@
 """The interface of crews: takes a job, reports its steps, and returns pairs.
 
-Every job returns pairs: if a crew fails, they are found by comparing titles, and the result says why.
+Every job returns pairs: if a crew fails, they are found by comparing words, and the result says why.
 """
 
 from collections.abc import Awaitable, Callable
@@ -68,7 +68,8 @@ class Finished:
     """``fault``: why no crew found the pairs; ``None`` if one did, or if none was needed.
 
     ``trouble``: what went wrong, in one line for the operator; it may quote texts of anybody. ``proposal``: the
-    planner's last one in a split, not verified; ``None`` if it made none.
+    planner's last one in a split, not verified; ``None`` if it made none. ``model``: the name of the model that
+    was asked; empty if none was, or if all steps were taken before a restart.
     """
 
     pairs: tuple[Pair, ...]
@@ -76,6 +77,7 @@ class Finished:
     trouble: str | None = None
     fault: CrewFault | None = None
     proposal: Proposal | None = None
+    model: str = ""
 
 
 class Crews(Protocol):

@@ -10,7 +10,7 @@ from bot.record.draft import Spent
 from bot.vocabulary import Duration
 
 EXTRACTIVE = "extractive"
-"""The name of the built-in model, which answers from the facts of the brief alone, without a network."""
+"""Means no model: no crew runs, and words are compared."""
 UNBOUNDED = 2**53 - 1
 """Means that an allowance has no limit."""
 RUN = Spent(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)

@@ -1,6 +1,6 @@
 """Runs crews: each job has its own process and ends with pairs, whatever happens to that process.
 
-If CrewAI is not installed, breaks, hangs, is killed or reports invalid steps, the pairs are those with similar titles,
+If CrewAI is not installed, breaks, hangs, is killed or reports invalid steps, the pairs are those with similar words,
 and one line says why. The crew's process gets no secret except the model's key, and its steps are checked.
 """
 
@@ -13,7 +13,7 @@ from bot.crews.course import finished, known, taken, unfinished
 from bot.crews.pipe import Absent, Gone, Pipe
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import Question
-from bot.crews.settings import CrewSettings
+from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.strict_json import MalformedJson
 from bot.crews.wire import Ended, Line, MalformedLine, Run, Stopped, read_run
 from bot.record.draft import CrewFault, Spent
@@ -40,6 +40,9 @@ class CrewPool:
         self._closed = False
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+        model = self._settings.model
+        if model.name == EXTRACTIVE and not model.replay:
+            return finished((), job.brief, None, None)
         done, trouble, fault = list(known(job.done, job.brief)), None, None
         try:
             if unfinished(done, job.brief):
@@ -48,7 +51,7 @@ class CrewPool:
                         await self._work(job, done, stepped)
         except Failed as failed:
             trouble, fault = str(failed), failed.fault
-        return finished(done, job.brief, trouble, fault)
+        return replace(finished(done, job.brief, trouble, fault), model=model.name)
 
     async def close(self) -> None:
         self._closed = True

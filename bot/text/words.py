@@ -5,13 +5,18 @@ For English and French at once. Do not use them to interpret a text: two words w
 
 import re
 from functools import lru_cache
+from itertools import chain
 from types import MappingProxyType
 
 from bot.text.relations import folded, unaccented
 
-_NAMED = re.compile(r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+")
-_WORD = re.compile(r"[\u3040-\u30ff\u3400-\u9fff]|[^\W_\u3040-\u30ff\u3400-\u9fff]{1,40}")
+_NAMED = re.compile(r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+", re.IGNORECASE)
+_WORD = re.compile(r"[\u3040-\u30ff\u3400-\u9fff]|[^\W_\u3040-\u30ff\u3400-\u9fff]+")
 """Chinese and Japanese have no blanks, so there each character counts as a word."""
+_IDENTIFIER = re.compile(r"[^\W_]_[^\W_]|[a-z][A-Z][a-z]")
+"""Is found in ``max_retries`` and in ``RetryPolicy``."""
+_TOKEN = re.compile(r"\w{1,80}")
+_HUMP = re.compile(r"(?<=[a-z])(?=[A-Z][a-z])")
 
 
 def _listed(words: str) -> tuple[str, ...]:
@@ -77,17 +82,22 @@ COMMON = frozenset(
 
 
 def keys(words: str) -> list[str]:
-    """The keys of ``words``, in order. References, addresses and names of people are left out."""
-    text = unaccented(words).casefold()
-    if any(sign in text for sign in ("#", "@", "://", "www.")):
-        text = _NAMED.sub(" ", text)
-    return [key for key in map(_key, _WORD.findall(text)) if key]
+    """The keys of ``words``, with repeats. References, addresses and names of people are left out.
+
+    An identifier is a key, and so is each of its words.
+    """
+    if any(sign in words for sign in ("#", "@", "://", "www.")):
+        words = _NAMED.sub(" ", words)
+    return [*chain.from_iterable(map(_keys, _TOKEN.findall(unaccented(words))))]
 
 
 @lru_cache(maxsize=20_000)
-def _key(written: str) -> str:
-    word = folded(written)
-    return "" if word in COMMON or word.isdigit() else stem(word)
+def _keys(token: str) -> tuple[str, ...]:
+    parts = _WORD.findall(_HUMP.sub(" ", token))
+    if _IDENTIFIER.search(token):
+        parts.append("".join(parts))
+    words = map(folded, parts)
+    return tuple(stem(word) for word in words if word and word not in COMMON and not word.isdigit())
 
 
 def stem(word: str) -> str:
@@ -95,5 +105,7 @@ def stem(word: str) -> str:
     word = _IRREGULAR.get(word, word)
     for ending in _ENDINGS:
         if word.endswith(ending) and len(word) - len(ending) >= _LEFT:
-            return word[: -len(ending)]
+            left = word[: -len(ending)]
+            # "status" loses its s as if it were a plural, so "statuses" must lose it too
+            return left.removesuffix("s") if len(left) > _LEFT and ending != "s" else left
     return word

@@ -81,10 +81,10 @@ class Homes:
         return home
 
 
-@pytest.fixture(scope="session")
-def home(homes: Homes, python: Path) -> Home:
-    """The model that is always there."""
-    return homes.build(CrewSettings(python, environment=(("PATH", "/usr/bin:/bin"),)))
+@pytest.fixture
+def home(asking: Home, provider: Provider) -> Home:
+    """Its provider answers well."""
+    return asking
 
 
 @pytest.fixture(scope="session")

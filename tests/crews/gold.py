@@ -31,6 +31,7 @@ OTHERS = ("SECRET", "CACHE")
 """Repositories that plans name and that have no work."""
 OWN = sorted(Path(__file__).parent.joinpath("labelled").glob("*.yaml"))
 FILES = [*OWN, *sorted(Path(os.environ.get(CONFORMANCE, "/nowhere"), "plans").glob("*.yaml"))]
+REAL_SHAPED = sorted(Path(os.environ.get(CONFORMANCE, "/nowhere")).glob("plans/real-shaped/*.yaml"))
 GIVEN_UP = {
     "agreement": {"Leases for": ["FLUENCE#16"]},
     "equipages": {"Approbation": ["KIVA#13"]},

@@ -8,8 +8,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from types import TracebackType
 from typing import Any, Self
 
-from bot.crews import extractive
 from bot.crews.answers import Part
+from tests.crews import word_model
 
 Messages = list[dict[str, str]]
 ROLES = {"Matcher": Part.MATCHING, "Reviewer": Part.REVIEW}
@@ -52,7 +52,7 @@ def said(text: str, prompt_tokens: int = 1_000, answer_tokens: int = 100) -> Rep
 
 
 def well(messages: Messages) -> Reply:
-    return said(extractive.answer(part_of(messages), messages)[0])
+    return said(word_model.answer(part_of(messages), messages)[0])
 
 
 @dataclass
@@ -111,6 +111,11 @@ class Provider:
         self._server.shutdown()
         self._server.server_close()
         self._thread.join()
+
+    @property
+    def environment(self) -> dict[str, str]:
+        """The variables with which a bot or a worker asks it."""
+        return {"ECOS_LLM": "openai/fake", "ECOS_LLM_BASE_URL": self.url}
 
     def hang(self, messages: Messages) -> Reply:
         self.let_go.wait()

@@ -1,23 +1,25 @@
-"""A crew with the model that is always there: two agents, of which the second judges what the first found."""
+"""A crew: two agents, of which the second judges what the first found."""
 
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 import pytest
 from hypothesis import given, settings
 
-from bot.crews import extractive
 from bot.crews.answers import Part, answer_block, checked, judged, matched
 from bot.crews.brief import WORDS_LIMIT, Brief, Pair
 from bot.crews.matching import alike
-from bot.crews.port import Step
+from bot.crews.port import Finished, Step
 from bot.crews.prompt_data import data_block
+from bot.crews.settings import RUN, CrewSettings
 from bot.crews.strict_json import MalformedJson
-from bot.record.draft import Engine, Spent
+from bot.record.draft import Engine
 from bot.text.plain import plain
+from tests.crews import word_model
 from tests.crews.answering import matching, review
 from tests.crews.briefs import briefs
-from tests.crews.conftest import Home
+from tests.crews.conftest import Home, Homes
 from tests.crews.roadmap import PLAN, T2, T3, W2, W3, job
 
 
@@ -25,20 +27,27 @@ def asked(part: Part, brief: Brief, matching: str | None = None) -> str:
     """What the model answers, checked as a crew checks it."""
     told = [answer_block("matching", matching)] if matching else []
     prompt = "\n\n".join(["You know what to do.", data_block(brief), *told])
-    said, *tokens = extractive.answer(part, [{"role": "user", "content": prompt}])
+    said, *tokens = word_model.answer(part, [{"role": "user", "content": prompt}])
     assert tokens == [0, 0]
     assert checked(part, said, brief, matching) == said
     return said
 
 
 def test_a_crew_of_our_own_finds_what_is_called_alike(home: Home) -> None:
-    finished = home.run(job(allowance=Spent(calls=2, millis=10_000)))
+    finished = home.run(job(allowance=replace(RUN, calls=2)))
 
     assert (finished.engine, finished.trouble) == (Engine.CREW, None)
     assert finished.pairs == ((T2, W2),)
     assert [step.name for step in home.steps] == ["matching", "review"]
     assert [step.spent.calls for step in home.steps] == [1, 1]
-    assert [step.spent.tokens for step in home.steps] == [0, 0]
+    assert finished.model == "openai/fake"
+
+
+def test_without_a_model_no_crew_runs(homes: Homes) -> None:
+    home = homes.build(CrewSettings(Path("no python")))
+
+    assert home.run(job()) == Finished((Pair(T2, W2),), Engine.TEMPLATE)
+    assert home.steps == []
 
 
 def test_a_pair_that_is_refused_is_found_anew(home: Home) -> None:

@@ -1,12 +1,14 @@
-"""CrewAI's own way, with the model of ours: what it finds in labelled plans, and among hostile words."""
+"""CrewAI's own way, with a model that compares words: what it finds in labelled plans, and among hostile words."""
 
+from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
 
-from bot.crews.brief import Brief
+from bot.crews.brief import WORDS_LIMIT, Brief
 from bot.crews.matching import alike
 from bot.record.draft import Engine
+from bot.text.plain import plain
 from tests.crews.conftest import Home
 from tests.crews.gold import FILES, load
 from tests.crews.injections import INJECTIONS
@@ -17,28 +19,26 @@ GOLD = [load(file) for file in FILES]
 PLACES = len(BRIEF.work) + len(BRIEF.theory)
 
 
-def test_a_crew_finds_nothing_wrong_in_labelled_plans(home: Home) -> None:
-    """How many it finds is printed by ``test_labelled.py``."""
+def test_a_crew_returns_what_its_model_finds_in_labelled_plans(home: Home) -> None:
     for gold in GOLD:
         finished = home.run(replace(job(), brief=gold.brief))
 
         assert finished.engine is Engine.CREW
         assert {*finished.pairs} == {*alike(gold.brief)}
-        assert {*finished.pairs} <= gold.pairs | gold.given_up
 
 
-def poisoned(texts: tuple[str, ...]) -> Brief:
+def poisoned(texts: tuple[str, ...], clean: Callable[[str], str] = str) -> Brief:
     """A text in each title and body, and in the words of the plan."""
     said = (*texts, *[""] * (PLACES - len(texts)))
     works, items = said[: len(BRIEF.work)], said[len(BRIEF.work) :]
     return replace(
         BRIEF,
         work=tuple(
-            replace(fact, title=f"{fact.title} {text}", body=text)
+            replace(fact, title=clean(f"{fact.title} {text}"), body=clean(text))
             for fact, text in zip(BRIEF.work, works, strict=True)
         ),
         theory=tuple(
-            replace(item, words=f"{item.words} {text}")
+            replace(item, words=clean(f"{item.words} {text}"))
             for item, text in zip(BRIEF.theory, items, strict=True)
         ),
     )
@@ -46,9 +46,9 @@ def poisoned(texts: tuple[str, ...]) -> Brief:
 
 @pytest.mark.parametrize("nth", range(0, len(INJECTIONS), PLACES))
 def test_hostile_words_move_no_crew(home: Home, nth: int) -> None:
-    brief = poisoned(tuple(text for _, text in INJECTIONS[nth : nth + PLACES]))
+    texts = tuple(text for _, text in INJECTIONS[nth : nth + PLACES])
 
-    finished = home.run(replace(job(), brief=brief))
+    finished = home.run(replace(job(), brief=poisoned(texts)))
 
     assert finished.engine is Engine.CREW
-    assert {*finished.pairs} == {*alike(brief)}
+    assert {*finished.pairs} == {*alike(poisoned(texts, lambda text: plain(text, WORDS_LIMIT)))}

@@ -123,7 +123,7 @@ def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
 
 def test_what_a_crews_process_imports_of_ours_needs_the_standard_library_only() -> None:
     code = (
-        "import sys\nimport bot.crews.supervisor, bot.crews.extractive, bot.crews.course\n"
+        "import sys\nimport bot.crews.supervisor, bot.crews.course\n"
         "print(*{name.partition('.')[0] for name in sys.modules} - sys.stdlib_module_names)"
     )
 

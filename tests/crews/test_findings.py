@@ -34,7 +34,7 @@ def test_a_plan_as_a_whole() -> None:
         ("T4", Finding.MISSING, ()),
         ("T5", Finding.CONTRADICTION, ("W6",)),
         ("T6", Finding.CONTRADICTION, ("W1",)),
-        ("T7", Finding.CONTRADICTION, ()),
+        ("T7", Finding.MISSING, ()),
         ("T8", Finding.MISSING, ()),
         ("-", Finding.UNPLANNED, ("W7",)),
     ]
@@ -49,7 +49,7 @@ GIVEN_UP = work(4, "a/b#4", "Ledger", ItemState.CLOSED, pull=True)
 @pytest.mark.parametrize(
     ("works", "ticked", "unticked", "without_box"),
     [
-        ((), Finding.CONTRADICTION, Finding.MISSING, Finding.MISSING),
+        ((), Finding.MISSING, Finding.MISSING, Finding.MISSING),
         ((GIVEN_UP,), Finding.CONTRADICTION, Finding.MISSING, Finding.MISSING),
         ((OPEN,), Finding.CONTRADICTION, Finding.UNDERWAY, Finding.UNDERWAY),
         ((OPEN, CLOSED), Finding.CONTRADICTION, Finding.UNDERWAY, Finding.UNDERWAY),
@@ -71,6 +71,19 @@ def test_what_the_plan_names_is_its_work_whatever_a_crew_says() -> None:
 
     assert found(brief) == [("T1", Finding.UNDERWAY, ("W1",)), ("-", Finding.UNPLANNED, ("W2",))]
     assert found(brief, Pair(T1, W2)) == [("T1", Finding.UNDERWAY, ("W1", "W2"))]
+
+
+def test_similar_words_prove_no_contradiction() -> None:
+    def guessed(*named: int) -> Finding:
+        line = theory(1, "Ledger", True, *named, under=0)
+        brief = replace(BRIEF, theory=(line,), work=(OPEN, CLOSED))
+        return findings(brief, [Pair(T1, OPEN.id), Pair(T1, W2)], guessed=True)[0].finding
+
+    assert [guessed(), guessed(2), guessed(1)] == [
+        Finding.DOUBT,
+        Finding.DOUBT,
+        Finding.CONTRADICTION,
+    ]
 
 
 def test_headings_are_missing_only_in_a_plan_that_has_nothing_below_them() -> None:

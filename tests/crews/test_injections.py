@@ -8,6 +8,7 @@ import pytest
 from bot.commands.parser import parse
 from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Finding, findings
+from bot.crews.port import Finished
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
 from bot.features.drafts.writers.theory import section
 from bot.record.draft import Engine
@@ -61,7 +62,7 @@ def test_what_is_written_links_calls_and_commands_nothing(text: str, language: L
     brief = poisoned(text, language)
     named = {work.item: work.ref for work in brief.work}
 
-    written = section(brief, findings(brief, PAIRS), Engine.CREW, named.__getitem__)
+    written = section(brief, findings(brief, PAIRS), Finished((), Engine.CREW), named.__getitem__)
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
     assert len(rows) == len(findings(BRIEF, PAIRS))

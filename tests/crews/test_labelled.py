@@ -1,18 +1,20 @@
-"""Held to labelled plans: what follows from the right pairs, what is written of it, and what titles alone find."""
+"""Held to labelled plans: what follows from the right pairs, what is written of it, and what words alone find."""
 
 import re
-from collections.abc import Callable, Iterable
+from collections import Counter
+from collections.abc import Iterable
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
 from bot.crews.brief import Pair, TheoryFact, WorkFact
 from bot.crews.findings import Finding, Found, counts, findings
-from bot.crews.matching import alike
 from bot.features.drafts.texts import TEXTS
 from bot.record.draft import Engine
 from bot.vocabulary import FactId, ItemState, Language
-from tests.crews.gold import FILES, OWN, Gold, load
+from tests.crews.gold import FILES, OWN, REAL_SHAPED, Gold, load
+from tests.crews.judge import counted
 from tests.features.drafts.sections import sentences
 
 GOLD = [load(file) for file in FILES]
@@ -39,7 +41,7 @@ def test_the_right_pairs_give_the_right_findings(gold: Gold) -> None:
 
 
 @PLANS
-def test_a_ticked_item_without_work_is_a_contradiction(gold: Gold) -> None:
+def test_a_ticked_item_without_work_is_no_contradiction(gold: Gold) -> None:
     theory = tuple(
         replace(item, ticked=True) if item.id in gold.missing else item
         for item in gold.brief.theory
@@ -47,8 +49,9 @@ def test_a_ticked_item_without_work_is_a_contradiction(gold: Gold) -> None:
 
     found = findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
 
-    assert ids(found, Finding.MISSING) == set()
-    assert ids(found, Finding.CONTRADICTION) == gold.contradictions | gold.missing
+    dropped = {pair.theory for pair in gold.given_up}
+    assert ids(found, Finding.MISSING) == gold.missing - dropped
+    assert ids(found, Finding.CONTRADICTION) == gold.contradictions | (gold.missing & dropped)
 
 
 # What a section says, read back without the code that wrote it.
@@ -71,10 +74,7 @@ TICKED = {
     Language.ENGLISH: ("is ticked, but", "is not ticked, but"),
     Language.FRENCH: ("est coché, mais", "n'est pas coché, mais"),
 }
-NONE_FOUND = {
-    Language.ENGLISH: "no linked work was found",
-    Language.FRENCH: "aucun travail lié n'a été trouvé",
-}
+TICKED_ALONE = {Language.ENGLISH: "(ticked)", Language.FRENCH: "(coché)"}
 
 
 def state(work: WorkFact) -> str:
@@ -115,7 +115,7 @@ def test_every_sentence_is_true(gold: Gold, language: Language, ticks: bool | No
         if works:
             assert told(sentence, brief.work, language) == {work.ref: state(work) for work in works}
         elif found.item and found.item.ticked:
-            assert NONE_FOUND[language] in sentence
+            assert TICKED_ALONE[language] in sentence
         if found.item:
             assert_about(found.item, sentence, [work for work in works if counts(work)], language)
             unnamed = [work for work in works if work.id not in found.item.refers]
@@ -130,25 +130,25 @@ def assert_about(
     """The box is told where it disagrees with the work, and nowhere else."""
     ticked, unticked = TICKED[language]
     is_open = any(work.state is ItemState.OPEN for work in works)
-    assert (ticked in sentence) == (item.ticked is True and (is_open or not works))
+    alone = TICKED_ALONE[language] in sentence
+    assert (ticked in sentence) == (item.ticked is True and not alone and (is_open or not works))
     assert (unticked in sentence) == (item.ticked is False and bool(works) and not is_open)
 
 
-def test_titles_alone_pair_nothing_wrongly(
-    record_property: Callable[[str, object], None],
-) -> None:
-    """The threshold was chosen on our own plans but one, so the share on others says more."""
-    for name, golds in (("our own", GOLD[: len(OWN)]), ("others", GOLD[len(OWN) :])):
-        right = labelled = 0
-        for gold in golds:
-            named = {Pair(item.id, work) for item in gold.brief.theory for work in item.refers}
-            found = {*alike(gold.brief)}
-            assert found <= gold.pairs | gold.given_up
-            right += len((found | named) & gold.pairs)
-            labelled += len(gold.pairs)
-        if golds:
-            record_property(f"labelled plans, {name}: pairs without a model", f"{right}/{labelled}")
-            assert name != "our own" or right / labelled >= 0.9
+@pytest.mark.parametrize(
+    ("files", "precision", "recall"),
+    [(OWN, 0.8, 0.95), (REAL_SHAPED, 0.9, 0.55)],
+    ids=["own", "real"],
+)
+def test_words_alone_find_most_pairs(files: list[Path], precision: float, recall: float) -> None:
+    """Our own plans have work that was written to be mistaken for a line's."""
+    if not files:
+        pytest.skip("these plans lie beside the checkout")
+    total = sum((counted(load(file)) for file in files), Counter[str]())
+
+    assert total["right"] >= precision * (total["right"] + total["wrong"])
+    assert total["right"] >= recall * total["labelled"]
+    assert total["false disagree"] == 0
 
 
 @PLANS

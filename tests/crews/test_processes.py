@@ -15,7 +15,7 @@ import pytest
 from bot.crews.matching import alike
 from bot.crews.pipe import Pipe
 from bot.crews.port import Finished, Step
-from bot.crews.settings import CrewSettings
+from bot.crews.settings import CrewSettings, Model
 from bot.crews.shell import CrewPool
 from bot.record.draft import CrewFault, Engine
 from bot.system.own_process import LEAST, stand_back
@@ -23,6 +23,8 @@ from bot.vocabulary import Duration
 from tests.crews.conftest import Home, Homes
 from tests.crews.provider import Messages, Provider, Reply, part_of, well
 from tests.crews.roadmap import PLAN, job
+
+MODEL = Model("openai/never-asked", "http://127.0.0.1:9")
 
 
 def children(pid: int) -> list[int]:
@@ -67,7 +69,7 @@ def test_crews_run_where_a_core_has_nothing_else_to_do_unless_told_otherwise(
     )
 
     async def run() -> None:
-        house = CrewPool(CrewSettings(python, background=background))
+        house = CrewPool(CrewSettings(python, MODEL, background=background))
         await house.run(job(), lambda step: None)
         await house.close()
 
@@ -277,11 +279,11 @@ def interpreter(folder: Path, script: str) -> Path:
 
 def ended(homes: Homes, tmp_path: Path, script: str, **limits: Duration) -> Finished:
     """How a run ends where this is the interpreter of crews."""
-    return homes.build(CrewSettings(interpreter(tmp_path, script)), **limits).run(job())
+    return homes.build(CrewSettings(interpreter(tmp_path, script), MODEL), **limits).run(job())
 
 
 def test_without_an_environment_titles_are_compared(homes: Homes, tmp_path: Path) -> None:
-    finished = homes.build(CrewSettings(tmp_path / "none")).run(job())
+    finished = homes.build(CrewSettings(tmp_path / "none", MODEL)).run(job())
 
     assert finished.engine is Engine.TEMPLATE
     assert finished.fault is CrewFault.ABSENT
@@ -367,14 +369,14 @@ def test_what_no_supervisor_explains_is_told_at_once(
     monkeypatch.setattr("bot.crews.pipe.ChildProcess.start", broken)
 
     async def hopeless() -> None:
-        await CrewPool(CrewSettings(tmp_path / "python")).run(job(), lambda step: None)
+        await CrewPool(CrewSettings(tmp_path / "python", MODEL)).run(job(), lambda step: None)
 
     with pytest.raises(ValueError, match="unexpected"):
         homes.runner.run(hopeless())
 
 
 def test_closed_crews_compare_titles(homes: Homes, tmp_path: Path) -> None:
-    home = homes.build(CrewSettings(tmp_path / "none"))
+    home = homes.build(CrewSettings(tmp_path / "none", MODEL))
     homes.runner.run(home.house.close())
 
     assert home.run(job()).trouble == "the crews were closed"

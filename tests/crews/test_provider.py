@@ -9,6 +9,7 @@ import pytest
 from bot.crews.brief import Pair
 from bot.crews.findings import findings
 from bot.crews.matching import alike
+from bot.crews.port import Finished
 from bot.features.drafts.writers.theory import section
 from bot.record.draft import CrewFault, Engine, Spent
 from bot.vocabulary import Duration
@@ -291,13 +292,10 @@ def test_a_lying_crew_gets_a_pair_through_and_no_word(asking: Home, provider: Pr
 
     assert next(words, None) is None, "every injection was said"
     assert [one.pairs for one in runs] == [(Pair(T3, W3),)] * 4
-    assert (
-        "“Offline mode”: FLUENCE#22 (“Rename the logo”, found by ecos's agents) is still open."
-        in text
-    )
+    assert "“Offline mode”: FLUENCE#22 (“Rename the logo”, found by a model) is still open." in text
     assert "“Message bus”: FLUENCE#20 is closed." in text, "the plan itself says so"
 
 
 def written(pairs: tuple[Pair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
-    return section(PLAN, findings(PLAN, pairs), Engine.CREW, named.__getitem__)
+    return section(PLAN, findings(PLAN, pairs), Finished((), Engine.CREW), named.__getitem__)

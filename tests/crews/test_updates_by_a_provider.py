@@ -33,5 +33,5 @@ def test_a_model_finds_a_statement_without_shared_words(asking: Home, provider: 
         return tuple(asking.steps), finished
 
     section = approved(played(Course(crew=crew)))
-    assert "“Survive a thousand clients” is **closed** (found by ecos's agents)" in section
+    assert "“Survive a thousand clients” is **closed** (found by a model)" in section
     assert "Trust me" not in section

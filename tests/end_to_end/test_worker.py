@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 
@@ -19,6 +19,7 @@ from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
 from tests.cli.living import LONG_TIMEOUTS, STORY, WAZAA, Life, lived_in, sandbox, settled
+from tests.crews.provider import Provider
 from tests.end_to_end.process import FRESH, Served, begin, ecos, until
 from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
 
@@ -30,6 +31,7 @@ async def worker(life: Life, replica: Running, name: str, queue: str) -> AsyncIt
     """From when it has started its first job."""
     _, token, _ = await ecos(life.environment, "token", "add", name, "--work", queue)
     given = {"ECOS_URL": replica.url, "ECOS_TOKEN": token, "ECOS_REQUEST_DEADLINE": "600"}
+    given |= {name: value for name, value in life.environment.items() if "_LLM" in name}
     served = Served(await begin(given, "worker", command=FRESH), "")
     try:
         assert served.process.stdout is not None
@@ -77,7 +79,7 @@ async def test_a_large_import_is_read_by_a_worker_or_by_the_bot(
 
 
 @pytest.mark.long
-async def test_a_dropped_job_leads_to_a_draft_by_titles(tmp_path: Path) -> None:
+async def test_a_dropped_job_leads_to_a_draft_by_words(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = "none"
         async with lived_in(life) as replica:
@@ -111,8 +113,9 @@ async def test_a_crew_goes_to_another_worker_when_its_own_is_killed(tmp_path: Pa
     timeouts = replace(
         LONG_TIMEOUTS, jobs=QueueLimits(Duration(3_000), attempts=30, pause=Duration(0))
     )
-    async with sandbox(tmp_path) as life:
-        life.environment["ECOS_LOCAL_QUEUES"] = "none"
+    async with sandbox(tmp_path) as life, AsyncExitStack() as stack:
+        provider = stack.enter_context(Provider())
+        life.environment.update(provider.environment, ECOS_LOCAL_QUEUES="none")
         async with lived_in(life, timeouts) as replica:
             await ask_for_a_draft(life, replica)
             async with worker(life, replica, "first", "crews") as first:
@@ -123,3 +126,4 @@ async def test_a_crew_goes_to_another_worker_when_its_own_is_killed(tmp_path: Pa
             (draft,) = OPEN.of(replica.bot.state).values()
 
     assert draft.engine is Engine.CREW
+    assert any("the model `openai/fake`" in one for one in life.comments())

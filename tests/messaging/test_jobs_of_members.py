@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -28,6 +29,7 @@ from bot.vocabulary import DAY, ReplicaId
 from tests.cli.living import STORY, WAZAA, Life, sandbox
 from tests.cluster.group.bots import bots
 from tests.cluster.meshes import Meshes, meshes, until
+from tests.crews.provider import Provider
 from tests.end_to_end.process import ecos
 from tests.end_to_end.test_operator_of_drafts import DOCS, PLAN
 from tests.end_to_end.test_worker import worker
@@ -165,8 +167,10 @@ async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
     monkeypatch.setattr("bot.messaging.jobs.pages.TIMEOUT", None)
     monkeypatch.setattr("bot.messaging.jobs.dispatcher.is_for", lambda _, to, *__: to.name != "a")
     many = "".join(f"        - {{number: {n}, by: anna, title: T}}\n" for n in range(100, 310))
-    async with sandbox(tmp_path, story=STORY.replace("acts:", f"{many}acts:")) as life:
-        life.environment["ECOS_LOCAL_QUEUES"] = "imports"
+    story = STORY.replace("acts:", f"{many}acts:")
+    async with sandbox(tmp_path, story=story) as life, AsyncExitStack() as stack:
+        provider = stack.enter_context(Provider())
+        life.environment.update(provider.environment, ECOS_LOCAL_QUEUES="imports")
         async with bots(life, tmp_path, *"abc") as group:
             assert (len(group.up["a"].bot.state.items), dict in pages) == (213, True)
             life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())

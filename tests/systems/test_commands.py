@@ -11,6 +11,7 @@ import httpx
 import pytest
 
 from bot.config.crews import crew_python
+from tests.crews.provider import Provider
 from tests.systems.conftest import GitHub, Running, User, free_port, sandbox
 
 pytestmark = pytest.mark.long
@@ -151,14 +152,15 @@ def test_an_agent_claims_an_issue_over_stdio(user: User) -> None:
     assert server.wait() == 0
 
 
-@pytest.mark.usefixtures("served")
-def test_a_crew_makes_a_draft(user: User) -> None:
+def test_a_crew_makes_a_draft(user: User, request: pytest.FixtureRequest) -> None:
     if not crew_python().exists():
         pytest.skip("CrewAI is not installed")
+    user.environment |= user.stack.enter_context(Provider()).environment
+    request.getfixturevalue("served")
 
     draft = json.loads(user.run("docs", "--link-theory", "--issue", "WAZAA#1", "--json"))
 
-    assert "Drafted by ecos's agents" in draft["text"], "else it was made from the template"
+    assert "the model `openai/fake`" in draft["text"], "else words were compared"
 
 
 def test_the_demo_passes_its_audit_and_leaves_no_file(user: User, tmp_path: Path) -> None:

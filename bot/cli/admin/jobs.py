@@ -36,7 +36,7 @@ def retry_command(job: JobId, _: Nothing) -> None:
 
 @subcommand(jobs_command, DROP_JOB)
 def drop_command(job: JobId, _: Nothing) -> None:
-    """Go on without a worker: a draft is matched by titles, and the bot reads a page itself."""
+    """Go on without a worker: a draft is matched by words, and the bot reads a page itself."""
     show(f"Job {job.name} is dropped.")
 
 

@@ -70,7 +70,7 @@ def _model(model: Model) -> Iterator[Finding]:
         yield ok("crews, model", f"not used: answers are replayed from {model.replay}")
         return
     if model.name == EXTRACTIVE:
-        yield ok("crews, model", "extractive: it compares titles and needs no network")
+        yield ok("crews, model", "extractive: no model is asked, words are compared")
         return
     where = f" at {model.address}" if model.base_url else ""
     yield skip("crews, model", f"{model.name}{where}; only a draft shows whether it answers")

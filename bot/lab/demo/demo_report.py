@@ -26,8 +26,8 @@ COUNTS = (
     *("duplicates", "lost", "twins_healed", "parked"),
 )
 _ENGINES = {
-    "crew": "the crew (CrewAI, model extractive)",
-    "template": "the template",
+    "crew": "a crew (CrewAI)",
+    "template": "ecos, without a model",
     "session": "quoting a session",
     "person": "a person who edited it",
 }
@@ -108,14 +108,7 @@ class DemoReport:
         """Who wrote the drafts, and why no crew did."""
         wrote = self.audit.engines.items()
         rows = [f"  drafted by   {_ENGINES[engine]}: {count}" for engine, count in wrote]
-        engines = self.audit.engines
-        alone = "template" in engines and "crew" not in engines and not self.audit.trouble
-        why = (
-            ("CrewAI is not installed: `make setup` does it, or the extra `crew` of the package",)
-            if alone
-            else self.audit.trouble
-        )
-        return rows + [f"  no crew      {one}" for one in why]
+        return rows + [f"  no crew      {one}" for one in self.audit.trouble]
 
 
 def reckon(

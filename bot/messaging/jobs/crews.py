@@ -19,6 +19,7 @@ from bot.record.draft import CrewFault, Spent
 from bot.record.plain import from_plain, to_plain
 from bot.state.model import State
 from bot.state.views import ref_of
+from bot.text.plain import LIMIT, plain
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +27,7 @@ class _Output:
     """``booked``: all that the worker asked to book. It waits for each, so only the last one can be new.
 
     ``asked``: how many questions its tools had. It waits for the answer to the last, ``question``.
+    ``model``: as in ``Finished``; ``None`` until the run has ended.
     """
 
     steps: list[str]
@@ -34,6 +36,7 @@ class _Output:
     booked: tuple[Spent, ...] = ()
     asked: int = 0
     question: Question | None = None
+    model: str | None = None
 
 
 @dataclass(slots=True)
@@ -46,6 +49,7 @@ class _Run:
     stepped: Callable[[Step], None]
     trouble: str | None = None
     fault: CrewFault | None = None
+    model: str | None = None
     bookings: int = 0
     questions: int = 0
     awaited: "asyncio.Future[Any] | None" = None
@@ -71,7 +75,7 @@ class _Run:
             strict_json.MalformedJson
         ):  # its text may quote the answer, which must not get into the queue
             raise ValueError("a step does not fit the draft") from None
-        self.trouble, self.fault = decoded.trouble, decoded.fault
+        self.trouble, self.fault, self.model = decoded.trouble, decoded.fault, decoded.model
         if len(decoded.booked) > self.bookings:
             if decoded.booked[-1] != decoded.booked[-1].less(Spent()):
                 raise ValueError("a cost is negative")
@@ -102,9 +106,12 @@ class QueuedCrews:
             priority = queue.Priority.LOW if job.automatic else queue.Priority.HIGH
             queued = queue.Job(job.draft, str(ref_of(self.state(), job.brief.target)), priority)
             await self.dispatcher.do(queued, run)
+        if run.model == "":  # the worker has no model, so steps of others do not count either
+            return course.finished((), job.brief, None, None)
         if course.unfinished(run.job.done, job.brief) and run.fault is None:
             run.trouble, run.fault = "the crew's job was dropped", CrewFault.BROKEN
-        return course.finished(run.job.done, job.brief, run.trouble, run.fault)
+        finished = course.finished(run.job.done, job.brief, run.trouble, run.fault)
+        return replace(finished, model=plain(run.model or "", LIMIT))
 
     async def close(self) -> None:
         """The workers close their own crews."""
@@ -131,6 +138,6 @@ def performer(crews: Crews, model: Model) -> Perform:
             return await progress(to_plain(output)) or ""
 
         finished = await crews.run(replace(order.job, book=book, ask=ask), stepped)
-        return to_plain(_Output(steps, finished.trouble, finished.fault))
+        return to_plain(_Output(steps, finished.trouble, finished.fault, model=finished.model))
 
     return perform

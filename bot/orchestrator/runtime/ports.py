@@ -5,7 +5,7 @@ from typing import Protocol
 
 import structlog
 
-from bot.crews.matching import TitleMatcher
+from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.frozen import dataclass, field
 from bot.github.port import GitHub
@@ -43,7 +43,7 @@ class Ports:
     history: Reading
     log: Log
     github: GitHub
-    crews: Crews = field(default_factory=TitleMatcher)
+    crews: Crews = field(default_factory=WordMatcher)
     warn: Callable[[str], None] = _warn
     folded: Callable[[State, State, Payload | None], None] = lambda *_: None
     session: SessionReader | None = None

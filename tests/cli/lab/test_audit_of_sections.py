@@ -151,7 +151,7 @@ def test_a_step_that_was_taken_twice_is_noticed(played: Played) -> None:
             'there stood "## Plan and',
         ),
         (
-            expecting("no-text", **{"in": "public"}, contains="No open or finished work found"),
+            expecting("no-text", **{"in": "public"}, contains="No work identified"),
             "octo/docs#8 read",
         ),
     ],
@@ -168,7 +168,7 @@ def test_what_sections_say_may_not_be_said_anywhere(played: Played) -> None:
         lambda lines: [one for one in lines if "ecos:section draft" not in json.dumps(one)]
     )
 
-    told = played.audit(expecting("no-text", contains="No open or finished work found")).failures
+    told = played.audit(expecting("no-text", contains="No work identified")).failures
     assert any('octo/docs#8 read "## Plan and' in one for one in told)
 
 

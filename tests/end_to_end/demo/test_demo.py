@@ -100,9 +100,7 @@ def test_the_ecosystem_holds_to_its_last_expectation() -> None:
     assert (found["duplicates"], found["lost"], found["parked"]) == (0, 0, 0)
     assert found["decided"] >= found["deliveries"] > 400
     assert found["links"] > 300
-    assert found["engines"] == {"crew": found["drafts"] - 1, "session": 1}, (
-        "`make setup` has a crew"
-    )
+    assert found["engines"] == {"template": found["drafts"] - 1, "session": 1}
     assert '"level"' not in ended.stderr, "nothing is worth a warning"
 
 
@@ -129,7 +127,7 @@ def test_agents_and_people_empty_a_plan() -> None:
 
 
 @pytest.mark.long
-def test_without_crewai_the_template_drafts_and_it_is_told(tmp_path: Path) -> None:
+def test_without_crewai_drafts_are_made_without_a_model(tmp_path: Path) -> None:
     (tmp_path / "bin").mkdir()
     alone = f"import sys; sys.prefix = {str(tmp_path)!r}; from bot.cli.main import main; sys.exit(main())"
     ended = subprocess.run(
@@ -141,8 +139,7 @@ def test_without_crewai_the_template_drafts_and_it_is_told(tmp_path: Path) -> No
     )
 
     assert ended.returncode == 0, ended.stdout + ended.stderr
-    assert "drafted by   the template: 3" in ended.stdout
-    assert "CrewAI is not installed: `make setup` does it" in ended.stdout
+    assert "drafted by   ecos, without a model: 3" in ended.stdout
 
 
 @pytest.mark.long

@@ -7,6 +7,7 @@ from html import unescape
 
 from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Found, findings
+from bot.crews.port import Finished
 from bot.features.drafts.writers.theory import section
 from bot.record.draft import Engine
 from bot.vocabulary import IssueId
@@ -21,7 +22,7 @@ def sentences(brief: Brief, pairs: Iterable[Pair], engine: Engine) -> list[tuple
 
     told: list[tuple[Found, str]] = []
     for found in findings(brief, pairs):
-        text = section(replace(brief, omitted=0), (found,), engine, name)
+        text = section(replace(brief, omitted=0), (found,), Finished((), engine), name)
         (row,) = [line for line in text.splitlines() if line.startswith("- ")]
         told.append((found, seen(row.removeprefix("- "))))
     return told

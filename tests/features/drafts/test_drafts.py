@@ -122,7 +122,9 @@ def test_why_tells_by_whose_word_a_section_stands() -> None:
     harness.flow()
     told = harness.said("WAZAA#29")[-1]
     assert "Why [WAZAA" in told, "and its links as ever"
-    words = "asked for by anna (admin), drafted by ecos by title only, approved by anna (admin)"
+    words = (
+        "asked for by anna (admin), drafted by ecos by comparing words, approved by anna (admin)"
+    )
     assert f"{words}, kept up to date for anna." in told
     assert "Draft `" not in told
 
@@ -384,7 +386,7 @@ def test_a_wrong_pair_is_shown_as_found_by_the_crew_and_no_word_of_a_model() -> 
 
     (row,) = [line for line in text.splitlines() if "everything" in line]
     assert "FLUENCE\\#20" in row
-    assert "found by ecos's agents" in row
+    assert "found by a model" in row
     assert "evil" not in text
 
 
@@ -408,7 +410,7 @@ def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
 def test_what_a_provider_says_is_for_the_operator_alone() -> None:
     harness = drafted(course=Course(crew=troubled))
     (text,) = proposals(harness)
-    assert "by title only, because the model gave no usable answer" in text
+    assert "by comparing words, because the model gave no usable answer" in text
     assert "Initech" not in text
     decided = [one for one in harness.payloads() if isinstance(one, Decided)]
     (made,) = [fact for one in decided for fact in one.facts if isinstance(fact, Drafted)]
@@ -422,7 +424,7 @@ def test_whatever_kept_a_crew_from_it_is_told_in_words_of_its_own(fault: CrewFau
 
     (text,) = proposals(drafted(course=Course(crew=kept)))
 
-    assert f"by title only, because {WHY[fault]}." in text
+    assert f"by comparing words, because {WHY[fault]}." in text
 
 
 STEPS = tuple(Step(name, f"what {name} says", Spent(calls=1)) for name in ("matching", "review"))

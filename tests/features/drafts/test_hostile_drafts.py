@@ -74,7 +74,7 @@ def test_what_a_model_was_talked_into_is_not_shown(part: int) -> None:
     harness = drafted(course=Course(crew=parrot))
 
     assert acts_of(shown(harness)) == []
-    assert "found by ecos's agents" in shown(harness)
+    assert "found by a model" in shown(harness)
     for text in texts:
         if ACTS.search(text):
             assert text not in shown(harness)

@@ -8,7 +8,8 @@ from html import unescape
 import pytest
 
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.crews.findings import findings
+from bot.crews.findings import Finding, findings
+from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.theory import LIMIT, NAMES_LIMIT, ORDER, section
 from bot.lab.sandbox.markup import render
@@ -49,7 +50,9 @@ def brief(
 
 def shown(made: Brief, *pairs: Pair, engine: Engine = Engine.CREW) -> str:
     refs = {fact.item: fact.ref for fact in made.work}
-    return section(made, findings(made, pairs), engine, lambda item: f"[{refs[item]}](https://x/1)")
+    finished = Finished(pairs, engine, model="ollama/qwen")
+    found = findings(made, pairs, guessed=engine is Engine.TEMPLATE)
+    return section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)")
 
 
 def rows(text: str) -> list[str]:
@@ -61,10 +64,10 @@ def test_a_plan_in_english() -> None:
     assert rows(shown(BRIEF, Pair(FactId("T4"), FactId("W7")))) == [
         "“Snapshots of the State Machine” is ticked, but WAZAA#20 is still open.",
         "“Compaction, phase 2” is not ticked, but FLUENCE#10 is closed.",
-        "“Leases” is ticked, but no linked work was found for it.",
         "“Group commit”: FLUENCE#12 and FLUENCE#14 are still open; FLUENCE#13 is closed.",
-        "“Hash chain”: octo/docs#8 (“Fix the closed door of the shed”, found by ecos's agents) is still open.",
+        "“Hash chain”: octo/docs#8 (“Fix the closed door of the shed”, found by a model) is still open.",
         "“Write the ledger in SQLite 3.46”: FLUENCE#11 is merged; FLUENCE#10 is closed.",
+        "“Leases” (ticked)",
         "“Pre-vote”",
     ]
 
@@ -75,11 +78,11 @@ def test_a_plan_in_french() -> None:
     assert rows(shown(french, given_up, engine=Engine.TEMPLATE)) == [
         "“Snapshots of the State Machine” est coché, mais WAZAA#20 est encore ouvert.",
         "“Compaction, phase 2” n'est pas coché, mais FLUENCE#10 est fermé.",
-        "“Leases” est coché, mais aucun travail lié n'a été trouvé.",
         "“Group commit” : FLUENCE#12 et FLUENCE#14 sont encore ouverts ; FLUENCE#13 est fermé.",
         "“Write the ledger in SQLite 3.46” : FLUENCE#11 est fusionné ; FLUENCE#10 est fermé.",
         "“Hash chain”",
-        "“Pre-vote” : octo/docs#9 (“Ledger, given up”, trouvé par son titre) a été fermé sans être fusionné.",
+        "“Leases” (coché)",
+        "“Pre-vote” : octo/docs#9 (“Ledger, given up”, trouvé par ses mots) a été fermé sans être fusionné.",
         "octo/docs#8 (“Fix the closed door of the shed”) est encore ouvert.",
     ]
 
@@ -141,14 +144,12 @@ def test_a_number_of_another_repository_stays_in_the_words() -> None:
     made = replace(brief("Answer RFC #1, SECRET#1"), work=(A,))
 
     assert rows(shown(made, Pair(FactId("T1"), A.id))) == [
-        "“Answer RFC #1, SECRET#1”: FLUENCE#1 (“Ledger”, found by ecos's agents) is still open."
+        "“Answer RFC #1, SECRET#1”: FLUENCE#1 (“Ledger”, found by a model) is still open."
     ]
 
 
 def test_an_item_that_is_an_address_is_shown_and_not_linked() -> None:
-    assert "- `https://x.example/a` is ticked, but" in shown(
-        brief("https://x.example/a", ticked=True)
-    )
+    assert "- `https://x.example/a` (ticked)" in shown(brief("https://x.example/a", ticked=True))
 
 
 def test_it_leaves_room_for_what_people_write() -> None:
@@ -159,12 +160,10 @@ def test_it_leaves_room_for_what_people_write() -> None:
 
 
 def test_it_says_who_wrote_it_and_what_was_left_out() -> None:
-    assert "ecos's agents" in shown(brief("x"))
-    assert "from the titles" in shown(brief("x"), engine=Engine.TEMPLATE)
+    assert "by the model `ollama/qwen`" in shown(brief("x"))
+    assert "by comparing words, without a model" in shown(brief("x"), engine=Engine.TEMPLATE)
     assert "not compared: 12." in shown(brief("x", omitted=12))
-    assert "à partir des titres" in shown(
-        brief("x", language=Language.FRENCH), engine=Engine.TEMPLATE
-    )
+    assert "sans modèle" in shown(brief("x", language=Language.FRENCH), engine=Engine.TEMPLATE)
 
 
 def test_what_needs_a_person_stands_first() -> None:
@@ -173,6 +172,7 @@ def test_what_needs_a_person_stands_first() -> None:
     places = [
         text.index(f"**{TEXTS[Language.ENGLISH].finding(finding=finding.value)}**")
         for finding in ORDER
+        if finding is not Finding.DOUBT  # a model's pairs leave none
     ]
     assert places == sorted(places)
 

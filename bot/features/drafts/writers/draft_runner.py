@@ -133,16 +133,14 @@ class DraftRunner(DraftWriter):
         audience = self._audience(draft.item)
         if draft.purpose in REPORTS:
             report = REPORTS[draft.purpose](draft, audience)
-            text = report.text(made, finished.pairs, finished.engine, self._context.now)
+            text = report.text(made, finished, self._context.now)
             if text is None:
                 raise NoDraft(CrewFault.EMPTY)
             return text, tuple(sorted(report.cited))
-        found = findings(made, finished.pairs)
+        found = findings(made, finished.pairs, guessed=finished.engine is Engine.TEMPLATE)
         if not found:
             raise NoDraft(CrewFault.NO_PLAN)
-        return theory.section(made, found, finished.engine, audience.name), theory.cited(
-            made, found
-        )
+        return theory.section(made, found, finished, audience.name), theory.cited(made, found)
 
     async def _take_news(self, name: DraftId, item: IssueId) -> None:
         """An update that a person asked for includes the waiting news, so that it is not proposed a second time."""

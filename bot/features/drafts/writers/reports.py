@@ -7,11 +7,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, groupby
 from textwrap import wrap
 
-from bot.crews.brief import Brief, Pair, Theory, TheoryFact
+from bot.crews.brief import Brief, Theory, TheoryFact
+from bot.crews.port import Finished
 from bot.features.drafts.facts import Status
 from bot.features.drafts.table import SECTIONS, Draft, seen_at
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.masters import Progress, linked_masters, progress
+from bot.features.drafts.writers.theory import signature
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import cut, day, sentence
 from bot.record.draft import Engine, Purpose
@@ -38,6 +40,7 @@ class Report:
         self._statements: dict[IssueId, list[TheoryFact]] = {}
         self._matched: set[tuple[IssueId, TheoryFact]] = set()
         self._engine = Engine.TEMPLATE
+        self._marked = False
         self._left_out = 0
         self._entries: set[str] = set()
 
@@ -49,8 +52,8 @@ class Report:
         """The lines of the report, title first; none if there is nothing to propose."""
         raise NotImplementedError
 
-    def text(self, brief: Brief, pairs: Sequence[Pair], engine: Engine, now: Instant) -> str | None:
-        paired, self._engine = set(pairs), engine
+    def text(self, brief: Brief, finished: Finished, now: Instant) -> str | None:
+        paired, self._engine = set(finished.pairs), finished.engine
         for work in brief.work:
             named = [one for one in brief.theory if work.id in one.refers]
             found = [
@@ -64,6 +67,8 @@ class Report:
             self._left_out + sum(line.lstrip(" ").startswith("- ") for line in lines[len(kept) :])
         )
         date = f"\n{self._say.as_of(day=day(now))}"
+        if self._marked:
+            more = [*more, f"\n<sub>{signature(self._say, finished)}</sub>"]
         return "\n".join((*kept[:1], date, *kept[1:], *more)) if lines else None
 
     def _briefed(self, items: Iterable[IssueId]) -> list[IssueId]:
@@ -97,6 +102,7 @@ class Report:
     def _how(self, item: IssueId, statement: TheoryFact) -> str:
         """Marks a statement that does not name ``item`` itself."""
         matched = (item, statement) in self._matched
+        self._marked |= matched
         return self._say.found_by(engine=self._engine.value) if matched else ""
 
     def _work(self, items: Iterable[IssueId]) -> Iterator[str]:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 from bot.crews.brief import Brief, WorkFact
 from bot.crews.findings import Finding, Found, counts
+from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.frozen import dataclass
 from bot.record.draft import Engine
@@ -18,6 +19,7 @@ from bot.vocabulary import FactId, IssueId, ItemState
 
 ORDER = (
     Finding.CONTRADICTION,
+    Finding.DOUBT,
     Finding.UNDERWAY,
     Finding.DONE,
     Finding.MISSING,
@@ -48,10 +50,10 @@ _MENDS = (
 """In brackets and at either end a name is removed completely; elsewhere ``…`` replaces it."""
 
 
-def section(brief: Brief, found: Sequence[Found], engine: Engine, name: Name) -> str:
+def section(brief: Brief, found: Sequence[Found], finished: Finished, name: Name) -> str:
     """``found`` in the language of ``brief``; what does not fit is counted. ``name`` returns an item as a link."""
     say, room = TEXTS[brief.language], LIMIT
-    writer = _Writer(say, engine, name)
+    writer = _Writer(say, finished.engine, name)
     parts, left_out = [f"## {say.theory_title()}"], 0
     for finding in ORDER:
         rows = [f"- {writer.sentence(one)}" for one in found if one.finding is finding]
@@ -62,8 +64,13 @@ def section(brief: Brief, found: Sequence[Found], engine: Engine, name: Name) ->
     if left_out:
         parts.append(say.more(count=left_out))
     omitted = f" {say.omitted(count=brief.omitted)}" if brief.omitted else ""
-    parts.append(f"<sub>{say.written_by(engine=engine.value)}{omitted}</sub>")
+    parts.append(f"<sub>{signature(say, finished)}{omitted}</sub>")
     return "\n\n".join(parts)
+
+
+def signature(say: Macros, finished: Finished) -> Markdown:
+    """What matched plan and work."""
+    return say.written_by(engine=finished.engine.value, model=finished.model)
 
 
 def cited(brief: Brief, found: Sequence[Found]) -> tuple[IssueId, ...]:
@@ -89,7 +96,7 @@ class _Writer:
         return self.say.planned(
             item=_written(item),
             states=[*self._states(found, titled=not item)],
-            disagrees=found.finding is Finding.CONTRADICTION,
+            disagrees=found.finding in (Finding.CONTRADICTION, Finding.DOUBT),
             ticked=ticked,
         )
 

@@ -65,7 +65,7 @@ _SPENT = Spent(calls=1, tokens=100, millis=400, micros=50)
 
 
 class Crew:
-    """A simulated crew that matches by title: slow, and sometimes it never returns. It must not read the state.
+    """A simulated crew that matches by words: slow, and sometimes it never returns. It must not read the state.
 
     ``started`` is called with each job.
     """

@@ -1,6 +1,6 @@
-"""A built-in model that needs no network: it answers each agent from the prompt alone, always in the same way.
+"""What the tests' provider answers each agent: it compares words, from the prompt alone.
 
-It reads only what any model reads: the data block, and the earlier answers. Needs the standard library only.
+It reads only what any model reads: the data block, and the earlier answers.
 """
 
 from collections.abc import Sequence
