@@ -157,10 +157,15 @@ def _command(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command |
 def _opening(
     words: Sequence[Word], grammar: Grammar
 ) -> tuple[CommandSpec[Any] | None, Sequence[Word]]:
-    """The command that ``words`` begin with, and its arguments."""
-    if named := name_at(words, spellings()):
-        return row_named(named[0]), words[named[1] :]
+    """The command that ``words`` begin with, and its arguments.
+
+    A relation with more words after it makes a link, even if a command without arguments has its name: ``related #5``.
+    """
     related = relation_at(words, grammar)
+    if named := name_at(words, spellings()):
+        row, rest = row_named(named[0]), words[named[1] :]
+        if row is None or row.slots or row.read or not (related and rest):
+            return row, rest
     if related is None or (related[1] == 1 and folded(words[0].text.rstrip(":")) in _ORDERS):
         return None, words
     return next((row for row in catalogue() if row.nameless), None), words

@@ -18,7 +18,7 @@ from bot.config.dashboard import CALLBACK, LOOPBACK, OPERATORS, URL, DashboardSe
 from bot.dashboard.cookies import Cookies, Visit, same
 from bot.dashboard.live import Live, Stream
 from bot.dashboard.page import Data, Forbidden, NotFound, Page, Parts, Request
-from bot.dashboard.pages import activity, agents, deliveries, masters, operations, suggestions
+from bot.dashboard.pages import activity, agents, deliveries, masters, operations, related
 from bot.dashboard.render import Frame, as_html, as_json, static, version_of
 from bot.dashboard.sign_in import Provider, SignIn, own_path
 from bot.dashboard.viewers import Viewers
@@ -46,7 +46,7 @@ def all_pages() -> tuple[Page, ...]:
         *deliveries.PAGES,
         *masters.PAGES,
         *operations.PAGES,
-        *suggestions.PAGES,
+        *related.PAGES,
     )
 
 

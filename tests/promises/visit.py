@@ -146,6 +146,7 @@ PAGES = (
     "/masters/gerivdb/WAZAA/29",
     "/masters/gerivdb/WAZAA/29/work",
     "/queues",
+    "/related",
     "/replicas",
     "/sessions/{session}",
     "/suggestions",

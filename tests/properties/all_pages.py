@@ -3,19 +3,15 @@
 from collections.abc import Iterator, Mapping, Sequence
 from urllib.parse import quote
 
-import pytest
 from starlette.routing import compile_path
 
-from bot.dashboard import similar
 from bot.dashboard.page import Page
 from bot.dashboard.web import all_pages
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.teams.offers import OFFERS
 from bot.features.claims.tools import arguments as tools
 from bot.features.sessions.tools import arguments as session_tools
-from bot.features.suggestions import ranking
 from bot.lab.sandbox import acts
-from tests.dashboard.test_similar import alike
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import place
 
@@ -25,13 +21,6 @@ TWICE = " ".join(f"symptom{letter}" for letter in "abcdefghijklmnopqrst")
 Values = Mapping[str, object]
 
 
-def show_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Four links are then enough, and no result is kept."""
-    monkeypatch.setattr(ranking, "FEWEST", 2)
-    monkeypatch.setattr(ranking, "PRECISION", 0.1)
-    monkeypatch.setattr(similar, "REST", -1)
-
-
 def fill(harness: AgentHarness, text: str) -> str:
     """``text`` is in titles, a task, a workflow's name and notes. Returns the session."""
     harness.act(acts.EditIssue("anna", WAZAA, 29, text, f"- [ ] {text}\n- [ ] #31"))
@@ -39,8 +28,6 @@ def fill(harness: AgentHarness, text: str) -> str:
     harness.open("anna", "WAZAA", text, "Part of #29\n\nDepends on #31")
     harness.act(acts.OpenPull("anna", WAZAA, text, "Part of #29\n\nDepends on #32"))
     harness.open("anna", "WAZAA", text)
-    for first, second in alike(4):
-        harness.open("anna", "DevTools", second, f"Uses {harness.open('anna', 'DevTools', first)}")
     for _ in range(2):
         harness.open("anna", "Extension", f"Login forgets passwords {text}", TWICE)
     harness.settle()

@@ -43,7 +43,6 @@ from tests.properties.all_pages import (
     fill,
     of_item,
     paths,
-    show_suggestions,
     twin,
 )
 from tests.properties.test_rights_of_agents import RELATIONS, Broken, private, role
@@ -203,7 +202,6 @@ def parted(seed: int) -> tuple[World, World]:
 
 @pytest.fixture(autouse=True)
 def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
-    show_suggestions(monkeypatch)
     monkeypatch.setattr(activity, "LISTED", 15)
     monkeypatch.setattr("bot.features.sessions.yjs.service.PRESENT", DAY)  # by the real clock
 

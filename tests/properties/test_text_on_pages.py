@@ -24,7 +24,6 @@ from tests.properties.all_pages import (
     fill,
     of_item,
     paths,
-    show_suggestions,
     twin,
 )
 
@@ -107,8 +106,7 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
 
 
 @pytest.mark.parametrize("text", HOSTILE[: None if LONG else 1], ids=HOSTILE.index)
-def test_hostile_text_stays_text(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    show_suggestions(monkeypatch)
+def test_hostile_text_stays_text(text: str) -> None:
     anna, examples = written(text)
 
     assert check(anna, examples, text) >= {one.path for one in all_pages()} - WITHOUT_TEXTS

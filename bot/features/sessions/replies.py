@@ -96,7 +96,7 @@ def _shown(message: SessionShown, audience: Audience) -> str:
     session, say = _session(message, audience), TEXTS[audience.language]
     if session is None:
         return say.gone()
-    until, read = message.until or FOREVER, audience.sessions.get(message)
+    until, read = message.until or FOREVER, audience.prepared.get(message)
     logged = [one for one in session.logged if one.at <= until]
     kept = logged_notes(logged, audience.words)
     contents = read or Contents(kept)

@@ -1,4 +1,4 @@
-"""Accepts or rejects the links that the dashboard suggests.
+"""Says where an issue belongs: its most similar items and its likely master issue.
 
-Both need the same rights as ``/ecos link``. The suggestions themselves are not in the log.
+``/ecos related`` and the dashboard show them. There a person can link or reject a pair; only that is in the log.
 """

@@ -1,7 +1,6 @@
 """A person's answer to a suggestion, from the form to the state."""
 
-from bot.features.suggestions.ranking import Verdict
-from bot.frozen import replace
+from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
@@ -18,6 +17,18 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.state.visibility import may_link
 from bot.vocabulary import Index, Instant, IssueId, Permission
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    item: IssueId
+    other: IssueId
+    accepted: bool
+    at: Instant
+
+    @property
+    def pair(self) -> frozenset[IssueId]:
+        return frozenset((self.item, self.other))
 
 
 @kind("suggestion-answered")

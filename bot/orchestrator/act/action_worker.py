@@ -7,6 +7,7 @@ would raise it too, and the other actions would never run.
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import TypeGuard, assert_never
 
 from bot.errors import Outage
@@ -22,6 +23,7 @@ from bot.orchestrator.inputs.correction import outdated
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import park
 from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import wordings
 from bot.orchestrator.sync.import_worker import ImportWorker
 from bot.record.action import Action, ActionId, Kind, Reply, action_id, kind_of
@@ -30,7 +32,6 @@ from bot.record.inbound import SweepDue
 from bot.record.message import Message
 from bot.record.payload import Decided, Done, Failed, Received, Refused
 from bot.record.payload import Settled as SettledEntry
-from bot.state.feature_tables.sessions import Contents
 from bot.state.fold import evolve, refusals
 from bot.state.model import State
 from bot.state.pending import Pending
@@ -109,7 +110,7 @@ class ActionWorker:
             self._agenda.drop(action)
             return
         try:
-            found = self._prepared(action, pending, me, await self._sessions(pending.action))
+            found = self._prepared(action, pending, me, await self._inputs(pending.action))
         except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
             park(self._context, error, "rendering a write", pending.action.item)
             found = GivenUp(_broke(error), pending.uncertain)
@@ -123,19 +124,25 @@ class ActionWorker:
                 await self._write_down(action, pending, found, refused)
         self.look()
 
-    async def _sessions(self, action: Action) -> dict[Message, Contents]:
-        """Read the sessions that a reply shows. An unreadable session is reported, not waited for."""
-        found, read = {}, self._context.session
+    async def _inputs(self, action: Action) -> dict[Message, object]:
+        """The sessions that a reply shows, and its searches. An unreadable session is reported, not waited for."""
+        found, context = dict[Message, object](), self._context
         for message in action.messages if isinstance(action, Reply) else ():
-            if read and (wanted := wordings()[type(message)].session):
+            row = wordings()[type(message)]
+            if context.session and row.session:
                 try:
-                    found[message] = await read(*wanted(message))
+                    found[message] = await context.session(*row.session(message))
                 except Outage as error:
-                    self._context.warn(f"a reply shows only a part of a session: {error}")
+                    context.warn(f"a reply shows only a part of a session: {error}")
+            home = context.state.repositories.get(action.item.repo)
+            if row.search and home and message not in found:
+                words = context.history.text  # the cache of texts is not made for threads
+                audience = Audience(context.state, words, context.pages, home.snapshot, context.now)
+                found[message] = await context.in_thread(partial(row.search, message, audience))
         return found
 
     def _prepared(
-        self, action: ActionId, pending: Pending, me: UserId, sessions: Mapping[Message, Contents]
+        self, action: ActionId, pending: Pending, me: UserId, inputs: Mapping[Message, object]
     ) -> Task | Instant | End:
         """The task to perform, the time to try again, or the result if no call is needed."""
         context, state = self._context, self._context.state
@@ -148,7 +155,7 @@ class ActionWorker:
             due = max(due, earliest(task), rested(pending.action, context))
         if due > context.now:
             return due
-        task = worded(task, context, sessions)
+        task = worded(task, context, inputs)
         if settling:
             return task
         done = row_of(task.action).idle(task, state)

@@ -21,7 +21,6 @@ from bot.record.action import (
 )
 from bot.record.message import Message
 from bot.state.feature_tables.adoption import has_left
-from bot.state.feature_tables.sessions import Contents
 from bot.state.feature_tables.silence import silent_until
 from bot.state.pending import Pending, is_ahead
 from bot.vocabulary import HOUR, Instant, UserId
@@ -82,7 +81,7 @@ def _awaits_rights(context: Context) -> bool:
     return context.now < max(began + RIGHTS_TIMEOUT, context.since + RIGHTS_RETRY)
 
 
-def worded(task: Task, context: Context, sessions: Mapping[Message, Contents]) -> Task:
+def worded(task: Task, context: Context, inputs: Mapping[Message, object]) -> Task:
     """``task`` with the text to write now, and the repositories and titles that it shows."""
     repository = context.state.repositories[task.action.item.repo]
     audience = Audience(
@@ -91,7 +90,7 @@ def worded(task: Task, context: Context, sessions: Mapping[Message, Contents]) -
         context.pages,
         repository.snapshot,
         context.now,
-        sessions=sessions,
+        prepared=inputs,
     )
     prepared = row_of(task.action).worded(task, task.action, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()

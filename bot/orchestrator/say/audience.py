@@ -7,7 +7,7 @@ gap.
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, partial
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
 from bot.orchestrator.inputs.name_lookup import is_ours
 from bot.orchestrator.inputs.upstream import is_upstream
@@ -18,7 +18,6 @@ from bot.record.message import Message
 from bot.record.session import SessionId
 from bot.state.cycles import Onward, onward
 from bot.state.feature_tables.plans import ENTRIES
-from bot.state.feature_tables.sessions import Contents
 from bot.state.feature_tables.silence import silent_until
 from bot.state.model import State
 from bot.state.repo_settings import settings_for
@@ -48,7 +47,8 @@ class Audience:
 
     ``words`` returns a text of the side table, ``None`` once it is erased. ``pages``: the base URL of GitHub's pages,
     without a trailing slash. ``now`` defaults to the time of the newest entry. ``named`` collects the repositories
-    whose items were named, ``titled`` the items whose titles were shown. ``sessions``: those that messages show.
+    whose items were named, ``titled`` the items whose titles were shown. ``prepared``: for a message, the session that
+    was read for it, or the result of its search.
     """
 
     state: State
@@ -58,7 +58,7 @@ class Audience:
     now: Instant | None = None
     named: set[RepoId] = field(default_factory=set, compare=False)
     titled: set[IssueId] = field(default_factory=set, compare=False)
-    sessions: Mapping[Message, Contents] = field(default_factory=dict, compare=False)
+    prepared: Mapping[Message, Any] = field(default_factory=dict, compare=False)
     _work: list[Work] = field(default_factory=list, compare=False, init=False)
 
     @property
@@ -177,8 +177,12 @@ AnyMessage = TypeVar("AnyMessage", bound=Message)
 
 @dataclass(frozen=True, slots=True)
 class MessageRenderer(Generic[AnyMessage]):
-    """``text`` renders a ``message`` for its audience. ``session``: the session to read first, and as of when."""
+    """``text`` renders a ``message`` for its audience. ``session``: the session to read first, and as of when.
+
+    ``search``: slow work that runs in a thread before a reply is written.
+    """
 
     message: type[AnyMessage]
     text: Callable[[AnyMessage, Audience], str]
     session: Callable[[AnyMessage], tuple[SessionId, Instant | None]] | None = None
+    search: Callable[[AnyMessage, Audience], object] | None = None

@@ -4,7 +4,6 @@ Everything in them may be seen by the plan's readers, and read by an agent: a te
 maintainer approves it, and hidden text is removed. The crew's process has no token, so the bot answers.
 """
 
-import heapq
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -33,6 +32,7 @@ from bot.github.port import Call
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.item_terms import item_terms
 from bot.record.draft import Purpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import ENTRIES
@@ -280,11 +280,4 @@ class Lookups(Passages):
 
 
 def _index(audience: Audience) -> Index[IssueId]:
-    repos = {*filter(audience.may_name, audience.state.repositories)}
-    seen = (one for one in audience.state.items.values() if one.id.repo in repos)
-    newest = heapq.nlargest(verify.COMPARED, seen, key=lambda one: (one.created_at, one.id))
-
-    def words(text: TextId | None) -> str:
-        return plain((audience.words(text) if text else None) or "", BODY)
-
-    return Index((one.id, terms(words(one.title), words(one.body))) for one in newest)
+    return Index(item_terms(audience))

@@ -1,32 +1,23 @@
-"""The page and its forms. The bar is lowered so that four links pass; test_similar.py tests the real one."""
+"""The page of similar items, and its forms."""
 
 import pytest
 
-from bot.dashboard import similar
-from bot.dashboard.pages.suggestions import _trials
-from bot.features.suggestions import ranking
 from bot.features.suggestions.verdicts import SuggestionAnswered
 from bot.lab.sandbox import acts
 from bot.record.link import Link
 from bot.record.payload import Erased, Received
 from bot.vocabulary import Relation, RepoName
-from tests.dashboard.test_similar import alike
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 
-PAGE = "/suggestions"
+PAGE = "/related"
 PAIR = "gerivdb/FLUENCE/21 gerivdb/ECOYSTEM/237"
 TITLE = "Login <script> forgets passwords"
 
 
 @pytest.fixture
-def harness(monkeypatch: pytest.MonkeyPatch) -> AgentHarness:
-    monkeypatch.setattr(ranking, "FEWEST", 2)
-    monkeypatch.setattr(ranking, "PRECISION", 0.1)
-    monkeypatch.setattr(similar, "REST", 1e9)
+def harness() -> AgentHarness:
     harness = AgentHarness()
-    for first, second in alike(4):
-        harness.open("anna", "WAZAA", second, f"Uses {harness.open('anna', 'WAZAA', first)}")
     for repo in ("ECOYSTEM", "FLUENCE"):
         harness.open("anna", repo, TITLE)
         harness.settle()
@@ -34,29 +25,24 @@ def harness(monkeypatch: pytest.MonkeyPatch) -> AgentHarness:
 
 
 def offered(harness: AgentHarness, login: str | None = "anna") -> list[str]:
-    page = Visitor(harness, login).json(PAGE)
-    assert page["status"] == "shown"
-    return [one["pair"] for one in page["suggestions"]]
+    """What can be linked with the issue in FLUENCE."""
+    issues = Visitor(harness, login).json(PAGE)["issues"]
+    (issue,) = (one for one in issues if one["item"]["name"] == "FLUENCE#21")
+    return [one["other"]["name"] for one in issue["similar"] if one["pair"]]
 
 
 def answer(harness: AgentHarness, login: str, verdict: str, pair: str = PAIR) -> int:
     return Visitor(harness, login).post(PAGE, pair=pair, verdict=verdict).status_code
 
 
-def test_the_page_says_why_it_suggests_nothing(
-    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    assert "Login &lt;script&gt;" in Visitor(harness).html(PAGE)
-    for name, value, why in (("PRECISION", 0.9, "lower bound of 34.2"), ("FEWEST", 50, "too few")):
-        monkeypatch.setattr(ranking, name, value)
-        assert why in Visitor(harness).html(PAGE)
-        assert Visitor(harness).json(PAGE)["suggestions"] == []
-        assert answer(harness, "anna", "related") == 400
-    monkeypatch.setattr(similar, "LONGEST", -1)
-    monkeypatch.setattr(similar, "TIMEOUT", 0)
-    assert "No record yet" in Visitor(harness, "tom").html(PAGE)
-    harness.settle()
-    assert "took too long" in Visitor(harness, "tom").html(PAGE)
+def test_the_page_and_its_earlier_address_need_no_links_to_suggest(harness: AgentHarness) -> None:
+    html, earlier = Visitor(harness).html(PAGE), Visitor(harness).json("/suggestions")
+
+    assert "Login &lt;script&gt;" in html
+    assert 'href="/suggestions"' not in html
+    assert offered(harness) == ["ECOYSTEM#237"]
+    words = {one["pair"]: one["words"] for one in earlier["suggestions"]}
+    assert (earlier["status"], words[PAIR]) == ("shown", TITLE.split())
 
 
 def test_accepting_links_in_the_name_of_somebody_with_triage_at_one_end(
@@ -73,7 +59,7 @@ def test_accepting_links_in_the_name_of_somebody_with_triage_at_one_end(
     assert answer(harness, "tom", "duplicate") == 303
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.links()
     assert offered(harness, "tom") == []
-    assert Visitor(harness).json(PAGE)["record"]["accepted"] == 1
+    assert Visitor(harness).json("/suggestions")["record"]["accepted"] == 1
     harness.says("anna", "FLUENCE#21", "/ecos why")
     assert "tom" in harness.said("FLUENCE#21")[-1]
 
@@ -96,18 +82,19 @@ def test_a_rejection_outlasts_a_transfer_and_a_restart(harness: AgentHarness) ->
     harness.does(acts.TransferIssue, "anna", "FLUENCE#21", RepoName("gerivdb", "DevTools"))
     harness.die()
     harness.settle()
-    assert (offered(harness), harness.links()) == ([], links)
-    assert Visitor(harness).json(PAGE)["record"]["rejected"] == 1
+    issues = Visitor(harness).json(PAGE)["issues"]
+    assert [one["similar"] for one in issues if one["item"]["title"] == TITLE] == [[], []]
+    assert harness.links() == links
+    assert Visitor(harness).json("/suggestions")["record"]["rejected"] == 1
 
 
 def test_views_are_kept_apart_and_erased_words_go_at_once(harness: AgentHarness) -> None:
     harness.open("anna", "Vault", TITLE)
     harness.settle()
-    assert offered(harness) == [], "two matches are equally good"
-    assert offered(harness, None) == [PAIR]
+    assert len(offered(harness)) == 2
+    assert offered(harness, None) == ["ECOYSTEM#237"]
 
-    title = harness.state.items[harness.id("FLUENCE#21")].title
-    harness.propose(Erased((title,), "asked for"), "terminal:1")
+    items = (harness.state.items[harness.id(one)] for one in ("FLUENCE#21", "ECOYSTEM#237"))
+    harness.propose(Erased(tuple(one.title for one in items), "asked for"), "terminal:1")
     harness.settle()
-    assert offered(harness, None) == []
-    assert "passwords" not in repr(Visitor(harness).dashboard.parts.kept(_trials))
+    assert "passwords" not in Visitor(harness, None).html(PAGE)

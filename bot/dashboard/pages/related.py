@@ -1,0 +1,130 @@
+"""The newest open issues, each with its most similar items and its likely master issue."""
+
+import heapq
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+
+from bot.dashboard.cache import Cache
+from bot.dashboard.page import Data, Forbidden, Page, Parts, Request, Viewer
+from bot.errors import Outage, UserMistake
+from bot.features.suggestions.search import Search
+from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
+from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.item_terms import age_order
+from bot.record.link import Link
+from bot.state.visibility import may_link
+from bot.system.tasks import wait_for
+from bot.text.words import keys
+from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
+
+ISSUES = 20
+TIMEOUT = 20.0
+"""Seconds that a form waits for the decision."""
+_RELATIONS = {
+    "related": Relation.RELATES,
+    "duplicate": Relation.DUPLICATES,
+    "reject": Relation.RELATES,
+}
+_NO_RIGHT = "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
+_RECORD: Data = {
+    **dict.fromkeys(("threshold", "precision", "lower_bound")),
+    **dict.fromkeys(("tuned", "tested", "answered", "right", "answers_needed", "bound_needed"), 0),
+    **dict.fromkeys(("searched", "days")),
+}
+"""Released fields about a test of the search, which is not made any more."""
+
+
+async def _data(viewer: Viewer, request: Request) -> Data:
+    """A verdict shows at once, even where pages may lag."""
+    name = "related", len(VERDICTS.of(viewer.audience.state))
+    return await request.parts.kept(Cache).get(name, viewer, partial(_issues, request.parts))
+
+
+def _issues(parts: Parts, viewer: Viewer) -> Data:
+    state = viewer.audience.state
+    issues = (
+        one
+        for one in state.items.values()
+        if (one.kind, one.state) == (ItemKind.ISSUE, ItemState.OPEN)
+        and state.repositories[one.id.repo].installation is not None
+    )
+    # The cache checks at each request that the texts which were read still exist. Only those that are shown need that.
+    search = Search(replace(viewer.audience, words=parts.ledger.text))
+    newest = heapq.nlargest(ISSUES, issues, key=age_order)
+    return {"issues": [_issue(one.id, search, viewer) for one in newest]}
+
+
+def _issue(item: IssueId, search: Search, viewer: Viewer) -> Data:
+    found = search.find(item)
+    return {
+        "item": viewer.item(item),
+        "master": viewer.item(found.master) if found.master else None,
+        "reason": found.reason.value if found.reason else None,
+        "similar": [_similar(item, other, score, viewer) for other, score in found.similar],
+    }
+
+
+def _similar(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> Data:
+    """``pair``: for the form; ``None`` if they are linked, or cannot be."""
+    state, ends = viewer.audience.state, (viewer.item(item), viewer.item(other))
+    linked = any(other_end(link, item) == other for link in viewer.audience.shown(item))
+    offered = not linked and (may_link(state, item, other) or may_link(state, other, item))
+    pair = " ".join(f"{one['repository']}/{one['number']}" for one in ends) if offered else None
+    return {"other": ends[1], "score": round(score, 3), "linked": linked, "pair": pair}
+
+
+def _offered(data: Data) -> Iterator[Data]:
+    for issue in data["issues"]:
+        yield from ({"item": issue["item"], **one} for one in issue["similar"] if one["pair"])
+
+
+async def _with_released_fields(viewer: Viewer, request: Request) -> Data:
+    data = await _data(viewer, request)
+    accepted = [one.accepted for one in VERDICTS.of(viewer.audience.state).values()]
+    return {
+        **data,
+        "status": "shown",
+        "record": {**_RECORD, "accepted": accepted.count(True), "rejected": accepted.count(False)},
+        "suggestions": [{**one, "words": _shared(one)} for one in _offered(data)],
+    }
+
+
+def _shared(pair: Data) -> list[str]:
+    """The words of the first title that the other has too."""
+    theirs = {*keys(pair["other"]["title"])}
+    return [word for word in pair["item"]["title"].split() if theirs.intersection(keys(word))]
+
+
+async def _answer(viewer: Viewer, request: Request) -> None:
+    """Takes only a pair that the page offers."""
+    pair, verdict = request.form.get("pair", ""), request.form.get("verdict", "")
+    if verdict not in _RELATIONS:
+        raise UserMistake(f"The verdict must be one of: {', '.join(_RELATIONS)}.")
+    if pair not in (one["pair"] for one in _offered(await _data(viewer, request))):
+        raise UserMistake("This pair is not suggested at present. Load the page again.")
+    source, target = (viewer.find(*end.split("/")) for end in pair.split())
+    assert viewer.user is not None
+    link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
+    inbound = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
+    try:
+        _, refusals = await wait_for(request.parts.calls.decide(inbound), TIMEOUT)
+    except TimeoutError:
+        raise Outage("Your answer is not decided yet. Load the page again later.") from None
+    if refusals:
+        raise Forbidden(_NO_RIGHT)
+
+
+async def _place(viewer: Viewer, source: IssueId, target: IssueId) -> IssueId:
+    """The end where the viewer could write ``/ecos link``. The decision asks GitHub again."""
+    for here, there in ((source, target), (target, source)):
+        named = may_link(viewer.audience.state, here, there)
+        if named and (await viewer.role(here.repo)).covers(Permission.TRIAGE):
+            return here
+    raise Forbidden(_NO_RIGHT)
+
+
+PAGES = (
+    Page("/related", "Related", "related.html", _data, menu=35, action=_answer),
+    Page("/suggestions", "Related", "related.html", _with_released_fields, action=_answer),
+)

@@ -1,0 +1,66 @@
+"""``/ecos related``: what it lists, which master issue it names, and what it keeps hidden."""
+
+import pytest
+
+from bot.lab.sandbox import acts
+from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import Place, place
+
+
+@pytest.fixture
+def harness() -> AgentHarness:
+    return AgentHarness()
+
+
+def related(harness: AgentHarness, where: Place) -> str:
+    harness.settle()
+    harness.say("rita", where, "/ecos related")
+    harness.settle()
+    return harness.said(where)[-1]
+
+
+def test_it_lists_five_visible_items_of_all_repositories_best_first(harness: AgentHarness) -> None:
+    harness.open("anna", "Vault", "Login forgets passwords")
+    harness.open("anna", "ECOYSTEM", "Login forgets old passwords")
+    for word in ("colour", "font", "icon", "sound", "border"):
+        harness.open("anna", "DevTools", f"Login {word}")
+    harness.open("anna", "DevTools", "Hidden", "<!-- Login forgets passwords -->")
+    new, links = harness.open("tom", "FLUENCE", "Login forgets passwords"), harness.links()
+
+    reply = related(harness, new)
+
+    rows = [row for row in reply.splitlines() if row.startswith("- ")]
+    assert len(rows) == 5
+    assert "Login forgets old passwords" in rows[0]
+    assert not any(word in reply for word in ("Vault", "Hidden", "FLUENCE", "master issue"))
+    assert harness.links() == links
+
+
+def test_it_names_the_master_issue_and_why(harness: AgentHarness) -> None:
+    plan = "Some words.\n" * 40 + "- [ ] Rotate signing keys"
+    harness.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, "Roadmap", plan))
+    by_line = harness.open("tom", "FLUENCE", "Signing keys never rotate")
+
+    reply = related(harness, by_line)
+    assert "Likely master issue: [WAZAA\\#29]" in reply
+    assert "has similar words. To add this to it, write `/ecos part of WAZAA#29`" in reply
+
+    harness.say("anna", by_line, "/ecos part of WAZAA#29")
+    assert "This belongs to the master issue [WAZAA\\#29]" in related(harness, by_line)
+    by_work = harness.open("anna", "DevTools", "Never")
+    assert "its work has similar words" in related(harness, by_work)
+    assert "previous issue" in related(harness, harness.open("tom", "FLUENCE", "Zebra"))
+    assert "master issue" not in related(harness, harness.open("tom", "DevTools", "Giraffe"))
+
+
+@pytest.mark.parametrize("words", ["related", "related to"])
+def test_with_an_item_it_still_makes_a_link(harness: AgentHarness, words: str) -> None:
+    harness.says("anna", "WAZAA#31", f"/ecos {words} FLUENCE#20")
+
+    assert any({*link} == {"WAZAA#31", "relates", "FLUENCE#20"} for link in harness.links())
+
+
+def test_it_says_when_nothing_is_similar(harness: AgentHarness) -> None:
+    reply = related(harness, harness.open("tom", "FLUENCE", "Giraffe"))
+
+    assert reply == "No item that can be shown here has similar words."
