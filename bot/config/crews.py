@@ -5,12 +5,14 @@ import re
 import sys
 from collections.abc import Mapping
 from contextlib import suppress
+from dataclasses import replace
 from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from bot.config.plain_text import unquoted
 from bot.config.values import Faults, http_address, key_file, repeated, whole_number
+from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
 from bot.record.draft import Spent
@@ -28,6 +30,9 @@ PASSED_ON = (
 
 LONGEST_RUN = 86_400
 """Seconds of a day; the budget of a day covers no longer run."""
+SMALLEST_CONTEXT = 2_048
+"""Tokens for the instructions, one pair and an answer."""
+_MOST_TOKENS = 100_000_000
 _NAMED = re.compile(r"(?:export )?\w+_API_KEY=")
 _MILLION = 1_000_000
 _MOST = 10**12
@@ -38,20 +43,34 @@ _DEAREST_DIGITS = 9
 def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str]) -> CrewSettings:
     """The settings in the variables ``given`` (defaults filled in). Raises Misconfigured."""
     faults, deadline = Faults(), "ECOS_CREW_DEADLINE"
+
+    def number(name: str, least: int, most: int) -> int:
+        return faults.of(whole_number, name, given[name], least, most)
+
     name = faults.of(_model, given["ECOS_LLM"])
     model = Model(
         name=name,
         base_url=faults.of(_base_url, given["ECOS_LLM_BASE_URL"]),
         key=faults.of(_key, given["ECOS_LLM"], given[KEY_FILE], environment),
         price=faults.of(_price, given["ECOS_LLM_PRICE"]),
+        context=number("ECOS_LLM_CONTEXT", SMALLEST_CONTEXT, _MOST_TOKENS),
+        answer_tokens=number("ECOS_LLM_ANSWER_TOKENS", 16, _MOST_TOKENS),
         record=faults.of(_kept_in, given["ECOS_LLM_RECORD"]),
         replay=faults.of(_tape_folder, given["ECOS_LLM_REPLAY"]),
     )
     run, day = (faults.of(_budget, budget, given[budget]) for budget in BUDGETS)
-    seconds = faults.of(whole_number, deadline, given[deadline], 1, LONGEST_RUN)
+    seconds, timeout = (number(name, 1, LONGEST_RUN) for name in (deadline, "ECOS_LLM_TIMEOUT"))
     if given["ECOS_LLM_RECORD"] and given["ECOS_LLM_REPLAY"]:
         faults.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
     faults.end()
+    model = replace(model, timeout=Duration(1000 * timeout))
+    route(model)
+    # A slow model needs one setting, not three: the limits of a run that are not set grow with the timeout.
+    slower = max(1, model.timeout / Model().timeout)
+    if not environment.get(deadline, "").strip():
+        seconds = min(round(seconds * slower), LONGEST_RUN)
+    if not environment.get(BUDGETS[0], "").strip():
+        run = replace(run, millis=round(run.millis * slower))
     if model.unpriced and min(run.micros, day.micros) < UNBOUNDED:
         raise Misconfigured(
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "

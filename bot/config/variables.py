@@ -48,6 +48,15 @@ VARIABLES: tuple[Variable, ...] = (
     Variable(
         "ECOS_LLM_KEY_FILE", "", "path of the key; without it, the provider's own variable is read"
     ),
+    Variable(
+        "ECOS_LLM_TIMEOUT", "60", "seconds for one call to the model; twice that if it reasons"
+    ),
+    Variable(
+        "ECOS_LLM_CONTEXT", "128000", "tokens that the model takes, prompt and answer together"
+    ),
+    Variable(
+        "ECOS_LLM_ANSWER_TOKENS", "4000", "longest answer; four times that if the model reasons"
+    ),
     Variable("ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"),
     Variable(
         "ECOS_LLM_RUN_BUDGET",

@@ -6,18 +6,16 @@ shown to people: only ids of facts leave a crew.
 
 import json
 import re
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from enum import StrEnum
 
 from bot.crews.brief import Brief, Pair
+from bot.crews.llm.reading import answer_of
 from bot.crews.strict_json import MalformedJson, noun_of
 from bot.vocabulary import FactId
 
 REASON_LENGTH = 300
-"""Maximum length of the reason for one refusal, in code points."""
-
-_THOUGHTS = re.compile(r"<think>.*?</think>", re.DOTALL)
-_OBJECT = re.compile(r"\{.*\}", re.DOTALL)
+"""Maximum length of the reason for one refusal, in code points; the rest is cut off."""
 
 
 class Part(StrEnum):
@@ -47,9 +45,9 @@ class PairReview:
     """The verdict on the work that was matched with one item. ``why``: what is wrong, for the matcher; may be empty."""
 
     theory: FactId
-    right: tuple[FactId, ...]
-    wrong: tuple[FactId, ...]
-    why: str
+    right: tuple[FactId, ...] = ()
+    wrong: tuple[FactId, ...] = ()
+    why: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,17 +79,18 @@ def checked(part: Part, text: str, brief: Brief, before: str | None) -> str:
     ``before``: the last answer, which a review is about. Text around the JSON is removed, and so are pairs that the
     plan itself names, since they are known already.
     """
-    found = _OBJECT.search(_THOUGHTS.sub("", text))
-    written = found[0] if found else text
     if part is Part.MATCHING:
-        _known(matched(written), brief)
+        found = answer_of(Matching, text)
+        _known(matched(spelt(found)), brief)
         named = {item.id: item.refers for item in brief.theory}
         pairs = (
             Match(one.theory, tuple(work for work in one.work if work not in named[one.theory]))
-            for one in noun_of(Matching, written).pairs
+            for one in found.pairs
         )
         return spelt(Matching(tuple(pair for pair in pairs if pair.work)))
-    right, wrong = judged(written)
+    verdicts = answer_of(Review, text).pairs
+    review = spelt(Review(tuple(replace(one, why=one.why[:REASON_LENGTH]) for one in verdicts)))
+    right, wrong = judged(review)
     asked = matched(before or "")
     if asked and not asked & (right | wrong):
         raise MalformedJson("$.pairs: expected a verdict on each pair of the matcher, found none")
@@ -99,10 +98,7 @@ def checked(part: Part, text: str, brief: Brief, before: str | None) -> str:
         raise MalformedJson(
             "$.pairs: expected each pair to be right or wrong, found one that is both"
         )
-    review = noun_of(Review, written)
-    if any(len(one.why) > REASON_LENGTH for one in review.pairs):
-        raise MalformedJson(f"$.pairs: expected each why with at most {REASON_LENGTH} characters")
-    return spelt(review)
+    return review
 
 
 def spelt(answer: Matching | Review) -> str:

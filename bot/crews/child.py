@@ -15,7 +15,7 @@ from bot.crews.model_client import ModelClient, one_line
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
 from bot.crews.run_budget import Exhausted, RunBudget
-from bot.crews.settings import EXTRACTIVE, Model
+from bot.crews.settings import Model
 from bot.crews.split import course as split
 from bot.crews.wire import Start, Stopped, read_model, read_order, run_line
 from bot.record.draft import CrewFault, Spent
@@ -62,11 +62,9 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
     from bot.crews import crewai_runner  # noqa: PLC0415 the supervisor imports this file without CrewAI
     from bot.crews.split import flow  # noqa: PLC0415
 
-    free = model.name == EXTRACTIVE
-    budget = RunBudget(job.allowance, model.price, free=free)
+    budget = RunBudget(job.allowance, model.price)
     client = ModelClient(model, budget, lambda: time.monotonic_ns() // 1_000_000, time.sleep)
-    if not free:
-        client.book = partial(_book, channel)
+    client.book = partial(_book, channel)
     done = list(job.done)
 
     def stepped(step: Step) -> None:
@@ -78,7 +76,7 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
             if job.brief.text:
                 flow.work(job.brief, tuple(done), client, stepped, partial(_ask, channel))
             else:
-                crewai_runner.work(job.brief, tuple(done), due(done), client, stepped)
+                crewai_runner.work(job.brief, tuple(done), client, stepped)
         except Exception as error:  # noqa: BLE001 CrewAI and providers raise errors of any type
             if client.spent.calls:  # no step says what they really cost
                 client.book(client.spent)

@@ -96,5 +96,9 @@ def finished(
         return Finished((), Engine.CREW, line, proposal=proposal)
     pairs = None if brief.text else outcome(done)
     if pairs is not None:
-        return Finished(pairs, Engine.CREW, line)
+        # With an empty first answer no reviewer has worked, and it is what a model that is too small says.
+        similar = alike(brief) if len(done) == 1 else ()
+        if not similar:
+            return Finished(pairs, Engine.CREW, line)
+        return Finished(similar, Engine.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED)
     return Finished(alike(brief), Engine.TEMPLATE, line, fault)

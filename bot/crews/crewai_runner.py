@@ -7,21 +7,25 @@ get into a role.
 
 import importlib
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import yaml
-from crewai import Agent, Crew, Process, Task
+from crewai import Agent, Task
 from crewai.tasks import TaskOutput
 
-from bot.crews.answers import Matching, Part, Review, answer_block, checked, read_answers
+from bot.crews.answers import Matching, Part, Review, answer_block, checked
 from bot.crews.brief import Brief
-from bot.crews.course import Stage
+from bot.crews.course import Stage, due
+from bot.crews.llm.errors import TooLong
 from bot.crews.llm.providers import route
 from bot.crews.metered import metered
 from bot.crews.model_client import ModelClient
+from bot.crews.parts import divided, joined, narrowed
 from bot.crews.port import Step
 from bot.crews.prompt_data import data_block
+from bot.crews.run_budget import Exhausted
 from bot.crews.settings import Model
 from bot.crews.strict_json import MalformedJson
 
@@ -31,6 +35,8 @@ _TASKS: dict[str, dict[str, str]] = yaml.safe_load((_WORDS / "tasks.yaml").read_
 
 REPAIRS = 2
 """How often an agent may correct an invalid answer."""
+FRAME = 350
+"""Tokens of a prompt beside its task's description: the agent, the example, and CrewAI's own sentences."""
 
 
 def preload(model: Model) -> None:
@@ -53,79 +59,86 @@ def _imports(module: str) -> bool:
 
 
 def work(
-    brief: Brief,
-    done: Sequence[Step],
-    stages: Sequence[Stage],
-    client: ModelClient,
-    stepped: Callable[[Step], None],
+    brief: Brief, done: Sequence[Step], client: ModelClient, stepped: Callable[[Step], None]
 ) -> None:
-    """Take ``stages`` one after the other, after ``done``; call ``stepped`` with each. Raises whatever CrewAI does.
-
-    Earlier answers are part of the next tasks' descriptions: CrewAI drops its own context when an answer is refused.
-    """
-    lines = [data_block(brief), *(answer_block(step.name, step.answer) for step in done)]
-    answers = [step.answer for step in done]
-    tasks = [
-        _task(stage, "\n\n".join(lines), _guard(stage, brief, answers), client) for stage in stages
-    ]
-
-    def ended(output: TaskOutput) -> None:
-        name = str(output.name)
-        for task in tasks:
-            task.description += f"\n\n{output.raw}"
-        answers.append(read_answers(output.raw)[name])
-        stepped(Step(name, answers[-1], client.step()))
-
-    crew = Crew(
-        agents=[task.agent for task in tasks],
-        tasks=tasks,
-        process=Process.sequential,
-        memory=False,
-        cache=False,
-        planning=False,
-        tracing=False,
-        verbose=False,
-        task_callback=ended,
-    )
-    crew.kickoff()
+    """Take the steps that are due after ``done``, and call ``stepped`` with each. Raises whatever CrewAI does."""
+    steps = list(done)
+    while stages := due(steps):
+        answer = _Step(stages[0], steps[-1] if steps else None, client).answer(brief)
+        steps.append(Step(stages[0].name, answer, client.step()))
+        stepped(steps[-1])
 
 
-Guard = Callable[[TaskOutput], tuple[bool, Any]]
+@dataclass(frozen=True, slots=True)
+class _Step:
+    """An agent's step, after the other agent's step ``before``."""
 
+    stage: Stage
+    before: Step | None
+    client: ModelClient
 
-def _task(stage: Stage, text: str, guard: Guard, client: ModelClient) -> Task:
-    words = _TASKS[stage.part]
-    return Task(
-        name=stage.name,
-        description=f"{words['description']}\n\n{text}",
-        expected_output=words["expected_output"],
-        agent=Agent(
-            **_AGENTS[stage.part],
-            llm=_model(stage.part, client),
+    def answer(self, brief: Brief) -> str:
+        """If the server finds a part too long after all, it is divided again."""
+        answers, waiting = list[str](), self._parts(brief)
+        while waiting:
+            left = self.client.budget.left.calls
+            if len(waiting) > max(1, left):
+                self.client.failure = None
+                raise Exhausted(
+                    f"the plan fits the model's context only in {len(waiting)} parts, and the budget has {left} calls "
+                    "left: raise ECOS_LLM_CONTEXT or ECOS_LLM_RUN_BUDGET"
+                )
+            part = waiting.pop(0)
+            try:
+                answers.append(narrowed(self.stage.part, self._asked(part), part))
+            except Exception:
+                smaller = self._parts(part, too_long=part)
+                if not isinstance(self.client.failure, TooLong) or smaller == [part]:
+                    raise
+                waiting = [*smaller, *(one for rest in waiting for one in self._parts(rest))]
+        return joined(self.stage.part, answers, brief)
+
+    def _parts(self, brief: Brief, too_long: Brief | None = None) -> list[Brief]:
+        def fits(part: Brief) -> bool:
+            return part != too_long and self.client.fits(self._description(part), FRAME)
+
+        return divided(brief, self.stage.part, self.before.answer if self.before else None, fits)
+
+    def _earlier(self, brief: Brief) -> str | None:
+        other = Part.MATCHING if self.stage.part is Part.REVIEW else Part.REVIEW
+        return narrowed(other, self.before.answer, brief) if self.before else None
+
+    def _description(self, brief: Brief) -> str:
+        """It includes the earlier answer, since CrewAI drops a task's context when an answer is refused."""
+        blocks = [_TASKS[self.stage.part]["description"], data_block(brief)]
+        if self.before:
+            blocks.append(answer_block(self.before.name, self._earlier(brief) or ""))
+        return "\n\n".join(blocks)
+
+    def _asked(self, brief: Brief) -> str:
+        part = self.stage.part
+
+        def guard(output: TaskOutput) -> tuple[bool, Any]:
+            try:
+                return True, checked(part, output.raw, brief, self._earlier(brief))
+            except MalformedJson as error:
+                return False, str(error)
+
+        agent = Agent(
+            **_AGENTS[part],
+            llm=metered(self.client, Matching if part is Part.MATCHING else Review),
             max_iter=2,
             max_retry_limit=0,
             allow_delegation=False,
             cache=False,
             verbose=False,
-        ),
-        context=[],
-        guardrail=guard,
-        guardrail_max_retries=REPAIRS,
-    )
-
-
-def _guard(stage: Stage, brief: Brief, answers: Sequence[str]) -> Guard:
-    """Not a partial, since CrewAI inspects the signature. ``answers`` grows; a review is about the last one."""
-
-    def guard(output: TaskOutput) -> tuple[bool, Any]:
-        before = answers[-1] if answers else None
-        try:
-            return True, answer_block(stage.name, checked(stage.part, output.raw, brief, before))
-        except MalformedJson as error:
-            return False, str(error)
-
-    return guard
-
-
-def _model(part: Part, client: ModelClient) -> Any:
-    return metered(client, Matching if part is Part.MATCHING else Review)
+        )
+        task = Task(
+            name=self.stage.name,
+            description=self._description(brief),
+            expected_output=_TASKS[part]["expected_output"],
+            agent=agent,
+            guardrail=guard,
+            guardrail_max_retries=REPAIRS,
+        )
+        return str(task.execute_sync().raw)

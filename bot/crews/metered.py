@@ -1,6 +1,7 @@
 """The model of an agent: every question goes through ``ModelClient``, for budget, retries and recording."""
 
 import json
+from functools import partial
 from typing import Any
 
 from crewai import LLM, BaseLLM
@@ -10,7 +11,7 @@ from pydantic import PrivateAttr, TypeAdapter
 
 from bot.crews.llm.errors import CallFailed
 from bot.crews.llm.providers import route
-from bot.crews.model_client import Ask, Message, ModelClient, Question, Request
+from bot.crews.model_client import Message, ModelClient, Question, Request
 from bot.crews.settings import Model
 from bot.crews.tape import Answered
 
@@ -18,23 +19,21 @@ _KEYS = ("role", "content", "tool_calls", "tool_call_id")
 """CrewAI adds keys to messages that some servers refuse."""
 
 
-def metered(client: ModelClient, answer: type | None = None, ask: Ask | None = None) -> "Metered":
+def metered(client: ModelClient, answer: type | None = None) -> "Metered":
     """Each agent needs its own. ``answer``: the dataclass or pydantic model whose JSON schema is sent.
 
     The agent gets text all the same, which a guardrail must check: a server may ignore the schema, and none is sent
     while tools are offered, since it would forbid calling them.
     """
-    model = Metered(model=client.model.name, provider="ecos")
-    return model.using(client, answer, ask or (lambda request: _ask(client.model, request)))
+    return Metered(model=client.model.name, provider="ecos").using(client, answer)
 
 
 class Metered(BaseLLM):  # type: ignore[misc]
     _client: ModelClient = PrivateAttr()
     _answer: type | None = PrivateAttr()
-    _ask: Ask = PrivateAttr()
 
-    def using(self, client: ModelClient, answer: type | None, ask: Ask) -> "Metered":
-        self._client, self._answer, self._ask = client, answer, ask
+    def using(self, client: ModelClient, answer: type | None) -> "Metered":
+        self._client, self._answer = client, answer
         return self
 
     def call(
@@ -48,7 +47,7 @@ class Metered(BaseLLM):  # type: ignore[misc]
             tools or (),
             _schema(answer) if answer and not has_tools else None,
         )
-        answered = self._client.answer(question, self._ask)
+        answered = self._client.answer(question, partial(_ask, self._client.model))
         calls = [
             {"id": call, "type": "function", "function": {"name": name, "arguments": arguments}}
             for call, name, arguments in answered.calls

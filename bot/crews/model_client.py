@@ -15,7 +15,7 @@ from bot.crews.llm import errors
 from bot.crews.llm.errors import CallFailed, Refusal, TooLong
 from bot.crews.llm.reading import without_thoughts
 from bot.crews.run_budget import Exhausted, RunBudget
-from bot.crews.settings import EXTRACTIVE, Model
+from bot.crews.settings import Model
 from bot.crews.tape import Answered, Missing, Tape
 from bot.record.draft import Spent
 
@@ -31,6 +31,8 @@ _REASONING = re.compile(
     r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE
 )
 """Names of models that accept neither ``temperature`` nor ``max_tokens``."""
+_INVALID = re.compile(r"Task failed guardrail validation .*? Last error: (.*)")
+"""How CrewAI says that an agent did not correct its answer."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,7 +164,7 @@ class ModelClient:
         longest = min(self.model.longest_answer(reasons=self.reasons), self._context - tokens)
         return Request(
             question if self._takes_schema else replace(question, schema=None),
-            0 if self.model.name == EXTRACTIVE else longest,
+            longest,
             self.budget.longest(self.model.longest_call(reasons=self.reasons)).millis,
             None if self.reasons else 0,
             self._strict_parameters,
@@ -256,7 +258,7 @@ class ModelClient:
 
 
 def _incomplete(answered: Answered, request: Request) -> CallFailed | None:
-    if answered.answer_tokens >= request.answer_tokens > 0:
+    if answered.answer_tokens >= request.answer_tokens:
         return CallFailed(
             f"the answer was cut off after {request.answer_tokens} tokens: "
             "use another model, or raise ECOS_LLM_ANSWER_TOKENS and ECOS_LLM_CONTEXT"
@@ -273,4 +275,6 @@ def one_line(error: BaseException, model: Model) -> str:
     if isinstance(error, Exhausted | Missing | CallFailed):
         return str(error)
     words = " ".join(model.without_secrets(str(error)).split())
-    return f"{type(error).__name__}: {words}"[:300]
+    invalid = _INVALID.match(words)
+    line = f"no valid answer: {invalid[1]}" if invalid else f"{type(error).__name__}: {words}"
+    return line[:300]

@@ -17,12 +17,9 @@ class Exhausted(Exception):
 
 
 class RunBudget:
-    """``free``: the built-in model is used, whose tokens and price do not count."""
-
-    def __init__(self, allowance: Spent, price: Price | None, *, free: bool = False) -> None:
+    def __init__(self, allowance: Spent, price: Price | None) -> None:
         self._allowance = allowance
-        self._price = Price(0, 0) if free else price
-        self._free = free
+        self._price = price
         self.spent = Spent()
 
     def reserve(self, prompt_tokens: int, answer_tokens: int) -> Spent:
@@ -56,7 +53,7 @@ class RunBudget:
 
     def _cost(self, prompt_tokens: int, answer_tokens: int) -> Spent:
         micros = self._price.of(prompt_tokens, answer_tokens) if self._price else 0
-        return Spent(1, 0 if self._free else prompt_tokens + answer_tokens, 0, micros)
+        return Spent(1, prompt_tokens + answer_tokens, 0, micros)
 
     def _left(self, asked: Spent) -> Sequence[tuple[str, int, int]]:
         left, spent = self._allowance, self.spent

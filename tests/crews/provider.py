@@ -20,6 +20,7 @@ class Reply:
     status: int = 200
     body: bytes = b""
     type: str = "application/json"
+    headers: dict[str, str] = field(default_factory=dict)
 
 
 Behaviour = Callable[[Messages], Reply]
@@ -83,6 +84,8 @@ class Provider:
                 self.send_response(reply.status)
                 self.send_header("Content-Type", reply.type)
                 self.send_header("Content-Length", str(len(reply.body)))
+                for name, value in reply.headers.items():
+                    self.send_header(name, value)
                 self.end_headers()
                 self.wfile.write(reply.body)
 

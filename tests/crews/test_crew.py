@@ -1,5 +1,6 @@
 """A crew: two agents, of which the second judges what the first found."""
 
+import json
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -121,7 +122,6 @@ def test_a_matching_is_about_facts_of_the_brief(answer: str, says: str) -> None:
         (review({}, {}), "expected a verdict on each pair of the matcher, found none"),
         (review({"T1": ["W1"]}, {}), "expected a verdict on each pair of the matcher, found none"),
         (review({"T3": ["W3"]}, {"T3": ["W3"]}), "expected each pair to be right or wrong"),
-        (review({"T2": ["W2"]}, {"T3": ["W3"]}, "no " * 101), "at most 300 characters"),
         (review({"T2": ["W2"]}, {"T3": ["W3"]}, "\ud83d"), "expected Unicode text"),
     ],
 )
@@ -130,6 +130,12 @@ def test_a_review_judges_pairs_of_the_matcher(answer: str, says: str) -> None:
         checked(Part.REVIEW, answer, PLAN, matching(T2=["W2"], T3=["W3"]))
 
     assert says in str(refused.value)
+
+
+def test_a_long_reason_is_cut() -> None:
+    long, cut = (review({}, {"T3": ["W3"]}, "no " * count) for count in (101, 100))
+
+    assert json.loads(checked(Part.REVIEW, long, PLAN, matching(T3=["W3"]))) == json.loads(cut)
 
 
 def test_what_a_model_says_around_its_answer_is_left_out() -> None:

@@ -183,9 +183,3 @@ def test_a_purse_bears_what_just_fits() -> None:
     budget = RunBudget(Spent(1, 150, 1, 600), Price(2_000_000, 8_000_000))
 
     assert budget.reserve(100, 50) == Spent(1, 150, 0, 600) == budget.spent
-
-
-def test_our_own_model_costs_calls_and_time_alone() -> None:
-    budget = RunBudget(Spent(1, 0, 1, 0), None, free=True)
-
-    assert budget.reserve(100, 50) == Spent(1, 0, 0, 0)

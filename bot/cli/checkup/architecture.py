@@ -80,7 +80,7 @@ def describe(environment: Mapping[str, str], folder: Path | None, parties: int |
         group=_group(files, roster, report),
         parties=parties,
         request_deadline=read_remote(text).deadline,
-        crews=read_crew_settings(text, {}),
+        crews=read_crew_settings(text, environment),
         tokens=tokens,
         queues=Queues(local_queues(text["ECOS_LOCAL_QUEUES"]), idle, unread),
         deciders={},

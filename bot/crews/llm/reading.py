@@ -33,7 +33,8 @@ def without_thoughts(text: str) -> str:
 def answer_of(kind: type[Answer], text: str) -> Answer:
     """The last object in ``text`` that has the first key of the dataclass ``kind``.
 
-    Other keys are dropped, and a missing one has its default. Raises :class:`MalformedJson` with what to correct.
+    Other keys are dropped, a missing one has its default, and a string may stand for a list of one.
+    Raises :class:`MalformedJson` with what to correct.
     """
     text = without_thoughts(text)
     key = fields(cast("Any", kind))[0].name
@@ -61,6 +62,8 @@ def _objects(text: str) -> Iterator[tuple[dict[str, Any], int, int]]:
 def _fitted(kind: Any, value: object) -> object:
     if get_origin(kind) is tuple and isinstance(value, list):
         return [_fitted(get_args(kind)[0], item) for item in value]
+    if get_origin(kind) is tuple and isinstance(value, str) and not is_dataclass(get_args(kind)[0]):
+        return [value] if value else []
     if not (is_dataclass(kind) and isinstance(value, dict)):
         return value
     hints, fitted = get_type_hints(kind), {}

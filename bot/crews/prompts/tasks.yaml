@@ -1,4 +1,5 @@
 # The task of each agent. In the prompt, the data of the brief follows, then the agents' earlier answers.
+# The ids of the examples are beyond FACT_LIMIT, so a model that repeats an example is refused.
 matching:
   description: >-
     The data below is a plan (theory: T1, T2 …) and the work that is linked to it (work: W1, W2 …). Say which work
@@ -7,7 +8,8 @@ matching:
     open, closed or merged does not matter. What an item itself refers to is known: leave it out, and every work and
     item without a match. If a reviewer's answer follows, look for better matches of what it calls wrong, and give only these.
   expected_output: >-
-    JSON and nothing else: {"pairs":[{"theory":"T1","work":["W1","W2"]},{"theory":"T4","work":["W3"]}]}
+    JSON and nothing else, in this form but with ids of the data:
+    {"pairs":[{"theory":"T901","work":["W901","W902"]},{"theory":"T902","work":["W903"]}]}
 
 review:
   description: >-
@@ -17,5 +19,6 @@ review:
     documents or mends something near. Give each item that the answer has once, with its work sorted into right and
     wrong, and say in a short sentence why work is wrong.
   expected_output: >-
-    JSON and nothing else: {"pairs":[{"theory":"T1","right":["W1"],"wrong":["W2"],"why":"W2 only tests it."},
-    {"theory":"T4","right":["W3"],"wrong":[],"why":""}]}
+    JSON and nothing else, in this form but with ids of the data:
+    {"pairs":[{"theory":"T901","right":["W901"],"wrong":["W902"],"why":"W902 only tests it."},
+    {"theory":"T902","right":["W903"],"wrong":[],"why":""}]}

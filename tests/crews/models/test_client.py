@@ -1,0 +1,163 @@
+"""What the client does after each kind of error and of incomplete answer, with a clock that only sleeping moves."""
+
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+import httpx
+import pytest
+
+from bot.crews.llm.errors import TooLong
+from bot.crews.model_client import ModelClient, Question, Request, Unanswered
+from bot.crews.run_budget import RunBudget
+from bot.crews.settings import Model
+from bot.crews.tape import Answered
+from bot.record.draft import Spent
+from tests.crews.roadmap import AMPLE
+
+QUESTION = Question([{"role": "user", "content": "word " * 900}], schema={"name": "Answer"})
+"""About 1,500 tokens."""
+DONE = Answered("done", 10, 1)
+
+
+class HttpError(Exception):
+    """Has the attributes of the errors of OpenAI's and Anthropic's libraries."""
+
+    def __init__(self, status: int, text: str = "", headers: dict[str, str] | None = None) -> None:
+        super().__init__(text)
+        self.status_code, self.response = status, httpx.Response(status, headers=headers)
+
+
+@dataclass
+class Server:
+    replies: list[Answered | Exception]
+    model: Model = Model("openai/x")
+    allowance: Spent = AMPLE
+    requests: list[Request] = field(default_factory=list)
+    slept: list[float] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        budget = RunBudget(self.allowance, None)
+        self.client = ModelClient(
+            self.model, budget, lambda: round(1000 * sum(self.slept)), self.slept.append
+        )
+
+    def answer(self, question: Question = QUESTION) -> str:
+        """The answer, or why there is none."""
+        try:
+            return self.client.answer(question, self._reply).text
+        except Unanswered:
+            return str(self.client.failure)
+
+    def _reply(self, request: Request) -> Answered:
+        self.requests.append(request)
+        if isinstance(reply := self.replies.pop(0), Exception):
+            raise reply
+        return reply
+
+
+@pytest.mark.parametrize(
+    ("headers", "seconds"),
+    [
+        ({"Retry-After": "20"}, 20),
+        (
+            {
+                "Retry-After": "Mon, 05 Jan 2026 10:00:30 GMT",
+                "Date": "Mon, 05 Jan 2026 10:00:00 GMT",
+            },
+            30,
+        ),
+        ({"Retry-After": "soon"}, 0.5),
+        ({"Retry-After": "nan"}, 0.5),
+    ],
+)
+def test_retry_after_is_obeyed_and_counts_as_time(headers: dict[str, str], seconds: float) -> None:
+    server = Server([HttpError(429, headers=headers), DONE])
+
+    assert server.answer() == "done"
+    assert server.slept == [seconds]
+    assert server.client.step().millis == 1000 * seconds
+
+
+def test_a_wait_beyond_the_budget_ends_the_run_at_once() -> None:
+    server = Server([HttpError(429, headers={"Retry-After": "3600"})])
+
+    assert server.answer() == "the provider asks to wait 3600 s, and the budget has 300 s left"
+    assert server.slept == []
+
+
+def test_a_call_gets_no_more_time_than_the_budget_has() -> None:
+    server = Server([DONE], allowance=replace(AMPLE, millis=7_000))
+    server.answer()
+
+    assert server.requests[0].timeout == 7_000
+
+
+@pytest.mark.parametrize("text", ["", "<think>Let me see", '{"pairs":['])
+def test_an_answer_that_ends_at_the_limit_gets_more_room_once(text: str) -> None:
+    server = Server([Answered(text, 10, 4_000), DONE, Answered(text, 10, 16_000)])
+
+    assert server.answer() == "done"
+    assert server.answer().startswith("the answer was cut off after 16000 tokens")
+    assert [one.answer_tokens for one in server.requests] == [4_000, 16_000, 16_000]
+
+
+@pytest.mark.parametrize(
+    "reply",
+    [
+        HttpError(400, "'response_format.type' must be 'text' or 'json_object'"),
+        HttpError(500, "Failed to parse grammar"),
+        HttpError(422, "Unprocessable"),
+        Answered("", 10, 50),
+    ],
+)
+def test_a_schema_that_does_not_work_is_sent_no_more(reply: Answered | Exception) -> None:
+    server = Server([reply, DONE, DONE])
+
+    assert [server.answer(), server.answer()] == ["done", "done"]
+    assert [bool(one.question.schema) for one in server.requests] == [True, False, False]
+
+
+def test_the_last_try_after_unexplained_errors_is_without_the_schema() -> None:
+    server = Server([HttpError(500), HttpError(500), DONE])
+
+    assert server.answer() == "done"
+    assert [bool(one.question.schema) for one in server.requests] == [True, True, False]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "'max_tokens' is too large: 4000. This model's maximum context length is 4096 tokens",
+        "request (5000 tokens) exceeds the available context size (4096 tokens), try increasing it",
+        "prompt is too long: 5000 tokens > 4096 maximum",
+    ],
+)
+def test_the_size_of_the_context_is_learned_from_an_error(text: str) -> None:
+    server = Server([HttpError(400, text), DONE])
+
+    assert server.answer() == "done"
+    assert 2_500 < server.requests[1].answer_tokens < 2_600
+    assert not server.client.fits("word " * 2_000)
+
+
+def test_a_prompt_beyond_the_context_is_not_sent() -> None:
+    server = Server([], Model("openai/x", context=2_000))
+
+    assert "ECOS_LLM_CONTEXT" in server.answer()
+    assert isinstance(server.client.failure, TooLong)
+    assert server.client.spent == Spent()
+
+
+def test_refusals_that_change_the_prompt_are_replayed(tmp_path: Path) -> None:
+    with_tools = replace(QUESTION, tools=[{"name": "search"}])
+    errors: list[Answered | Exception] = [
+        HttpError(400, "x does not support tools"),
+        HttpError(400, "maximum context length is 1024 tokens"),
+    ]
+
+    for model in (Model("openai/x", record=str(tmp_path)), Model("openai/x", replay=str(tmp_path))):
+        server = Server(errors, model)
+        server.answer(with_tools)
+
+        assert not server.client.takes_tools
+        assert "in a context of 1024" in server.answer()

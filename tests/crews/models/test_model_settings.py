@@ -1,0 +1,63 @@
+"""Where questions go, and the limits of a call. Nothing is sent here."""
+
+import pytest
+
+from bot.config.crews import read_crew_settings
+from bot.config.variables import texts_of
+from bot.crews.llm.providers import route
+from bot.crews.settings import CrewSettings
+from bot.errors import Misconfigured
+
+PROXY = "http://127.0.0.1:8080/v1"
+
+
+def settings(**given: str) -> CrewSettings:
+    return read_crew_settings(texts_of(given), given)
+
+
+@pytest.mark.parametrize(
+    ("given", "used"),
+    [
+        ("https://acme.test", "https://acme.test/openai/v1"),
+        ("https://acme.test/openai/v1", "https://acme.test/openai/v1"),
+        ("https://acme.test/eu/openai/deployments/small", "https://acme.test/eu/openai/v1"),
+        (PROXY, PROXY),
+    ],
+)
+def test_azure_is_asked_at_the_compatible_api_of_its_resource(given: str, used: str) -> None:
+    way = route(settings(ECOS_LLM="azure/small", ECOS_LLM_BASE_URL=given).model)
+
+    assert (way.model, way.provider, way.base_url) == ("small", "openai", used)
+
+
+@pytest.mark.parametrize(
+    ("given", "error"),
+    [
+        ({"ECOS_LLM": "azure/small"}, "azure/ needs ECOS_LLM_BASE_URL"),
+        ({"ECOS_LLM": "aws/a.b", "ECOS_LLM_BASE_URL": PROXY}, "would ignore ECOS_LLM_BASE_URL"),
+        ({"ECOS_LLM_CONTEXT": "8k"}, "ECOS_LLM_CONTEXT is '8k': give a whole number from 2048"),
+        ({"ECOS_LLM_TIMEOUT": "0"}, "ECOS_LLM_TIMEOUT is '0'"),
+        ({"ECOS_LLM_ANSWER_TOKENS": "-1"}, "ECOS_LLM_ANSWER_TOKENS is '-1'"),
+    ],
+)
+def test_what_cannot_work_is_refused(given: dict[str, str], error: str) -> None:
+    with pytest.raises(Misconfigured, match=error):
+        settings(**given)
+
+
+def test_limits_that_are_not_set_grow_with_the_timeout() -> None:
+    slow = settings(ECOS_LLM_TIMEOUT="600", ECOS_LLM_CONTEXT="8192", ECOS_LLM_ANSWER_TOKENS="500")
+    bounded = settings(
+        ECOS_LLM_TIMEOUT="600",
+        ECOS_CREW_DEADLINE="180",
+        ECOS_LLM_RUN_BUDGET="calls=24 tokens=200000 seconds=300",
+    )
+
+    assert (slow.model.timeout, slow.model.context, slow.model.answer_tokens) == (
+        600_000,
+        8192,
+        500,
+    )
+    assert (slow.deadline, slow.run.millis) == (1_800_000, 3_000_000)
+    assert (bounded.deadline, bounded.run.millis) == (180_000, 300_000)
+    assert settings(ECOS_LLM_TIMEOUT="5").deadline == settings().deadline

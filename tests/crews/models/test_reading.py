@@ -1,0 +1,58 @@
+"""An answer is found in whatever a model writes around it."""
+
+import json
+
+import pytest
+
+from bot.crews.answers import Match, Matching, PairReview, Review
+from bot.crews.llm.reading import answer_of, without_thoughts
+from bot.crews.strict_json import MalformedJson
+from tests.crews.roadmap import T2, W2
+
+ANSWER = '{"pairs":[{"theory":"T2","work":["W2"]}]}'
+FIRST_IDEA = '{"pairs":[{"theory":"T3","work":["W3"]}]}'
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"Here it is:\n```json\n{ANSWER}\n```\nAsk me for more {{details}}.",
+        f"<think>Perhaps {FIRST_IDEA}?</think>{ANSWER}",
+        f'The form is {{"pairs": …}}, so {FIRST_IDEA}? No.\n</think>\n\n{ANSWER}',
+        f"[THINK]{FIRST_IDEA}[/THINK]{ANSWER}",
+        f'At first {FIRST_IDEA}, but in the end {ANSWER} {{"note": "done"}}',
+        '{"thoughts":"a\nb","pairs":[{"theory":"T2","work":["W2"],"confidence":0.9}]}',
+        '{"pairs":[{"theory":"T2","work":"W2"}]}',
+    ],
+)
+def test_the_answer_is_found(text: str) -> None:
+    assert answer_of(Matching, text) == Matching((Match(T2, (W2,)),))
+
+
+def test_a_missing_key_has_its_default() -> None:
+    text = '{"pairs":[{"theory":"T2","right":["W2"],"wrong":null}]}'
+
+    assert answer_of(Review, text) == Review((PairReview(T2, (W2,), (), ""),))
+
+
+def test_a_tag_inside_the_answer_ends_no_thought() -> None:
+    text = json.dumps({"pairs": [{"theory": "T2", "why": "It only removes </think>."}]})
+
+    assert without_thoughts(text) == text
+    assert without_thoughts(f"<think>Hm.</think>\n{text}") == text
+
+
+@pytest.mark.parametrize(
+    ("text", "error"),
+    [
+        (f"<think>Perhaps {FIRST_IDEA}, or", "expected JSON"),
+        (f"Perhaps {FIRST_IDEA}</think>I do not know.", "expected JSON"),
+        (ANSWER[:-2], "expected JSON"),
+        ('{"pairs":[{"work":["W2"]}]}', 'the key "theory"'),
+        ('{"pairs":' * 5_000, "expected JSON"),
+    ],
+    ids=["thoughts without end", "only in thoughts", "cut off", "no line", "too deep"],
+)
+def test_what_is_no_answer_is_refused(text: str, error: str) -> None:
+    with pytest.raises(MalformedJson, match=error):
+        answer_of(Matching, text)
