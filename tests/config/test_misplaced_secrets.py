@@ -96,12 +96,12 @@ def test_a_password_in_a_models_address_is_kept_and_not_shown(ecos: Ecos) -> Non
     given = {"ECOS_LLM": "openai/own", "ECOS_LLM_BASE_URL": address}
 
     read = read_settings(SOUND | given)
-    looked = ecos("doctor", **given)
+    looked = ecos("doctor", **given, ECOS_CREW_PYTHON="/nowhere/python")
 
     assert read.crews is not None
     assert read.crews.model.base_url == address
     assert "s3cret" not in repr(read)
-    assert "openai/own at http://127.0.0.1:9/v1; " in looked.out
+    assert "openai/own at http://127.0.0.1:9/v1 is asked " in looked.out
     assert "s3cret" not in looked.out
 
 

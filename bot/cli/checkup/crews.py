@@ -5,7 +5,8 @@ import subprocess
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from bot.cli.checkup.finding import Finding, ok, skip, warn
+from bot.cli.checkup.finding import Finding, Status, ok, skip, warn
+from bot.cli.checkup.model import asked
 from bot.config.crews import read_crew_settings
 from bot.config.variables import texts_of
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
@@ -19,14 +20,15 @@ OLDEST, TOO_NEW = (1, 15, 30), (1, 16)
 TIMEOUT = 30.0
 """Seconds for an interpreter to start and to report what is installed."""
 _ASK = "from importlib.metadata import version; print(version('crewai'))"
+_LOCAL = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
 _INSTEAD = (
-    "so drafts are made from a template; `make setup` or the package's extra `crew` installs CrewAI, and "
+    "so drafts are made without a model; `make setup` or the package's extra `crew` installs CrewAI, and "
     "ECOS_CREW_PYTHON names another interpreter"
 )
 
 
 def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[Finding]:
-    """One line for each check. There are only warnings: if no crew works, drafts are made from the template.
+    """One line for each check. There are only warnings: if no crew works, drafts are made without a model.
 
     ``state``: ``None`` if the ledger could not be read.
     """
@@ -35,10 +37,12 @@ def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> 
     except Misconfigured as wrong:
         yield warn("crews", f"not checked: {wrong}")
         return
-    yield _interpreter(crew_settings.python)
-    yield from _model(crew_settings.model)
-    if state is not None:
-        yield _budget(crew_settings, state, now)
+    interpreter = _interpreter(crew_settings.python)
+    budget = [] if state is None else [_budget(crew_settings, state, now)]
+    yield interpreter
+    sound = all(one.verdict is Status.OK for one in (interpreter, *budget))
+    yield from _model(crew_settings, may_ask=sound)
+    yield from budget
 
 
 def _interpreter(python: Path) -> Finding:
@@ -46,7 +50,7 @@ def _interpreter(python: Path) -> Finding:
     if not os.access(python, os.F_OK):  # false, too, in a folder that is closed to this user
         return warn(about, f"not found at {python}, {_INSTEAD}")
     try:
-        asked = subprocess.run(  # noqa: S603 the interpreter that the settings name
+        answer = subprocess.run(  # noqa: S603 the interpreter that the settings name
             [python, "-I", "-c", _ASK],
             capture_output=True,
             encoding="utf-8",
@@ -56,8 +60,8 @@ def _interpreter(python: Path) -> Finding:
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         return warn(about, f"{python} does not answer ({error}), {_INSTEAD}")
-    found = asked.stdout.strip()
-    if asked.returncode != 0 or not found:
+    found = answer.stdout.strip()
+    if answer.returncode != 0 or not found:
         return warn(about, f"{python} has no CrewAI, {_INSTEAD}")
     bound = f"from {_spelled(OLDEST)} on and before {_spelled(TOO_NEW)}"
     if not OLDEST <= _version(found) < TOO_NEW:
@@ -65,25 +69,29 @@ def _interpreter(python: Path) -> Finding:
     return ok(about, f"{python} has CrewAI {found}, which is {bound}")
 
 
-def _model(model: Model) -> Iterator[Finding]:
+def _model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
+    model, about = settings.model, "crews, model"
     if model.replay:
-        yield ok("crews, model", f"not used: answers are replayed from {model.replay}")
+        yield ok(about, f"not used: answers are replayed from {model.replay}")
         return
     if model.name == EXTRACTIVE:
-        yield ok("crews, model", "extractive: no model is asked, words are compared")
+        yield ok(about, "extractive: no model is asked, words are compared")
         return
-    where = f" at {model.address}" if model.base_url else ""
-    yield skip("crews, model", f"{model.name}{where}; only a draft shows whether it answers")
-    if model.key:
-        yield ok("crews, key", "set")
-    elif model.base_url:
-        yield skip("crews, key", "not set; a server of your own may not need one")
+    name, key = model.name + (f" at {model.address}" if model.base_url else ""), _key(model)
+    if may_ask and key.verdict is not Status.WARN:
+        yield asked(settings, about, name)
     else:
-        provider = model.name.partition("/")[0].upper().replace("-", "_")
-        yield warn(
-            "crews, key",
-            f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY",
-        )
+        yield skip(about, f"{name} is asked a question once the other checks of crews pass")
+    yield key
+
+
+def _key(model: Model) -> Finding:
+    about, provider = "crews, key", model.name.partition("/")[0].upper().replace("-", "_")
+    if model.key:
+        return ok(about, "set")
+    if model.base_url or provider in _LOCAL:
+        return skip(about, "not set; a server of your own may not need one")
+    return warn(about, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY")
 
 
 def _budget(crew_settings: CrewSettings, state: State, now: Instant) -> Finding:
@@ -97,7 +105,7 @@ def _budget(crew_settings: CrewSettings, state: State, now: Instant) -> Finding:
     if 0 in (left.calls, left.tokens, left.millis, left.micros):
         return warn(
             "crews, budget",
-            f"used up: {rest} left until midnight UTC; until then drafts are made from a template. "
+            f"used up: {rest} left until midnight UTC; until then drafts are made without a model. "
             "ECOS_LLM_DAY_BUDGET sets the budget",
         )
     return ok("crews, budget", f"left for today: {rest}")

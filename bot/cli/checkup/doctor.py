@@ -59,6 +59,8 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
 
     A line for each problem (wrong or warn) says how to fix it. Then comes what cannot be checked (skip), and how many
     checks passed (ok). Exits with 1 if anything is wrong.
+
+    If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
     """
     environment, fault = terminal.environment, None
     try:

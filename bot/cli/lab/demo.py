@@ -21,6 +21,9 @@ from bot.cli.client.running_demo import Demo, announced
 from bot.cli.lab.stories import AUDITED, RUN, SHOWCASE, TEAM, read_story, story_path, wrong_story
 from bot.cli.output.formatting import wants_json
 from bot.cli.terminal import json_option
+from bot.config.crews import read_crew_settings
+from bot.config.variables import texts_of
+from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.lab.audit.projection import Projection
 from bot.lab.demo import showcase
@@ -61,6 +64,7 @@ class DemoOptions:
     replicas: int
     pbft: bool
     poll: PollAs | None
+    crews: CrewSettings | None
 
     @property
     def compares(self) -> bool:
@@ -102,6 +106,8 @@ def demo_command(**chosen: Any) -> int:
 
     With other options than --port and --keep, it plays a story act by act, by default `ecosystem`, and checks the
     result. It then exits with 0 only if everything is as the story expects.
+
+    If ECOS_LLM is set in the environment, that model makes the drafts.
     """
     calm = chosen["chaos"] is None and chosen["replicas"] == 1 and not chosen["pbft"]
     level = logging.WARNING if calm else logging.CRITICAL
@@ -110,7 +116,7 @@ def demo_command(**chosen: Any) -> int:
     plain = calm and not (chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"])
     story = story_path(chosen["story"] or (SHOWCASE if plain else AUDITED))
     poll = chosen["poll"] and PollAs(chosen["poll"])
-    programme = DemoOptions(**(chosen | {"story": story, "poll": poll}))
+    programme = DemoOptions(**(chosen | {"story": story, "poll": poll, "crews": _crews()}))
     if programme.has_team and programme.chaos is not None:
         raise click.UsageError(
             f"--chaos compares two plays, and those of `{TEAM}` differ in who does what: choose another story"
@@ -140,11 +146,23 @@ def demo_command(**chosen: Any) -> int:
         raise wrong_story(programme.story, mistake) from mistake
 
 
+def _crews() -> CrewSettings | None:
+    """The user's model, if the environment names one. The demo reads no settings file. Raises Misconfigured."""
+    environment = click.get_current_context().obj.environment
+    given = texts_of(environment)
+    if given["ECOS_LLM"] == EXTRACTIVE:
+        return None
+    crews = read_crew_settings(given, environment)
+    _tell(f"Model    {crews.model.name}, from ECOS_LLM. Its budgets start at zero here.")
+    return replace(crews, background=False)
+
+
 async def _show(programme: DemoOptions) -> int:
     """Print the addresses, load the showcase, and serve it until Ctrl-C."""
     stop, story = stop_event(), read_story(programme.story)
     with _folder(programme.keep) as folder:
-        async with demo_run(story, folder, programme.port, Variant(dashboard=True)) as audience:
+        variant = Variant(dashboard=True, crews=programme.crews)
+        async with demo_run(story, folder, programme.port, variant) as audience:
 
             async def serve() -> None:
                 with _announced(programme, folder, audience) as ready:
@@ -172,7 +190,13 @@ async def _give(programme: DemoOptions) -> int:
             scenes = tuple(in_haste(story))
             chaos = Chaos(programme.chaos, len(scenes))
         variant = Variant(
-            sabotage, chaos, programme.replicas, not programme.once, programme.pbft, programme.poll
+            sabotage,
+            chaos,
+            programme.replicas,
+            not programme.once,
+            programme.pbft,
+            programme.poll,
+            crews=programme.crews,
         )
         async with demo_run(story, folder, programme.port, variant) as audience:
             doubted = sabotage is not None or chaos is not None
@@ -199,7 +223,7 @@ async def _give(programme: DemoOptions) -> int:
 async def _run_agents(programme: DemoOptions) -> int:
     """Play and audit the story of ``ecos run``, and return the exit code."""
     stop, story, began = stop_event(), read_story(programme.story), time.monotonic()
-    variant = Variant(dashboard=not programme.once, poll=programme.poll)
+    variant = Variant(dashboard=not programme.once, poll=programme.poll, crews=programme.crews)
     with _folder(programme.keep) as folder, ExitStack() as stack:
         async with run_lab(folder, story, variant, programme.port) as lab:
             audience, plan = lab.stage, Plan(lab, _tell, not programme.once)
@@ -238,7 +262,8 @@ async def _calm(
     """The result of the story without faults, and its failures, if there is anything to compare."""
     if not programme.compares:
         return None, ()
-    async with demo_run(story, folder, programme.port, Variant(poll=programme.poll)) as audience:
+    variant = Variant(poll=programme.poll, crews=programme.crews)
+    async with demo_run(story, folder, programme.port, variant) as audience:
         failures = await _play(audience, tuple(as_written(story)))
         return projection_of(audience, folder), tuple(f"the calm play: {one}" for one in failures)
 

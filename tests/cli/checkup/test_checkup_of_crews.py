@@ -40,7 +40,7 @@ def test_where_no_interpreter_is_it_says_how_to_get_one() -> None:
     line = told()["interpreter"]
 
     assert line.startswith(
-        "warn not found at /nowhere/python, so drafts are made from a template; `make setup`"
+        "warn not found at /nowhere/python, so drafts are made without a model; `make setup`"
     )
     assert "ECOS_CREW_PYTHON" in line
 
@@ -52,7 +52,7 @@ def test_where_no_interpreter_is_it_says_how_to_get_one() -> None:
         ("echo 1.15.99.dev1", "ok .* has CrewAI 1.15.99.dev1"),
         ("echo 1.15.29", "warn .* has CrewAI 1.15.29, and crews need one from 1.15.30 on"),
         ("echo 1.16.0", "warn .* has CrewAI 1.16.0, and crews need one"),
-        ("exit 1", "warn .* has no CrewAI, so drafts are made from a template"),
+        ("exit 1", "warn .* has no CrewAI, so drafts are made without a model"),
     ],
 )
 def test_the_version_must_be_one_that_crews_know(tmp_path: Path, prints: str, line: str) -> None:
