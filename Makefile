@@ -24,7 +24,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links matching references fuzz reach clients bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links matching references fuzz reach clients llama bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -119,6 +119,7 @@ PARTS ?= $(LONG_PARTS)
 test-long: setup clients ## all tests, with the seeds, faults and crashes that make test leaves out; PARTS=replica for one part
 	$(if $(filter-out $(LONG_PARTS),$(PARTS)),$(error PARTS must be among: $(LONG_PARTS)))
 	@$(TRY_SERVERS)
+	@$(if $(filter rest,$(PARTS)),$(MAKE) --silent llama || true)
 	@$(MAKE) --no-print-directory --keep-going --jobs 1 $(addprefix long-,$(PARTS))
 
 long-%:
@@ -253,6 +254,22 @@ $(CLIENTS)/mini/.installed: Makefile | $(UV)
 	  $(BIN)/python -m pip --python $(@D)/bin/python install --quiet $(MINI)
 	@touch $@
 MINI := mini-swe-agent==2.4.6 litellm==1.108.35
+
+LLAMA := $(CLIENTS)/llama
+llama: $(LLAMA)/program/bin/llama-server $(LLAMA)/smollm2.gguf ## install llama.cpp and SmolLM2, which a long test uses (1.1 GB; needs micromamba or conda)
+
+$(LLAMA)/program/bin/llama-server:
+	@[ -n "$(CONDA)" ] || { echo 'make llama needs micromamba, mamba or conda' >&2; exit 1; }
+	@echo 'Installing llama.cpp into $(LLAMA)'
+	@rm -rf $(LLAMA)/program
+	@$(CONDA_CREATE) 'llama.cpp>=9222=cpu*' --prefix "$(abspath $(LLAMA))/program" >/dev/null
+
+$(LLAMA)/smollm2.gguf: tests/crews/models/to_gguf.py | $(BIN)/python $(LLAMA)/program/bin/llama-server
+	@echo 'Converting SmolLM2 into $@'
+	@$(BIN)/python -m venv --clear --without-pip $(LLAMA)/venv
+	@$(BIN)/python -m pip --python $(LLAMA)/venv/bin/python install --quiet --no-compile gguf==0.19.0 huggingface-hub==2.4.0
+	@$(LLAMA)/venv/bin/python $< HuggingFaceTB/SmolLM2-135M-Instruct $@
+	@rm -rf $(LLAMA)/venv
 
 # Probot: its newest release; it runs on Node 20.18 and from 22 on.
 bench-peers: setup redis ## install what the benchmarks compare ecos with (needs npm)

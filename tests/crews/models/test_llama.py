@@ -1,0 +1,111 @@
+"""A real model that is too small for the job: each command ends within its budget, and says what happened."""
+
+import asyncio
+import os
+import re
+import subprocess
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from threading import Thread
+
+import httpx
+import pytest
+
+from bot.cli.checkup.crews import crews
+from bot.config.crews import read_crew_settings
+from bot.config.variables import texts_of
+from bot.lab.demo.run import Variant
+from bot.lab.runs.lab import OWNER, USER, Lab, run_lab
+from bot.lab.sandbox import acts
+from bot.record.draft import Spent
+from bot.state.feature_tables.spent import spent_today
+from bot.vocabulary import Instant, RepoName
+from tests.end_to_end.process import ROOT
+
+pytestmark = [pytest.mark.long, pytest.mark.anyio]
+
+LLAMA = Path(os.environ.get("CLIENTS", ROOT / ".clients")) / "llama"
+PLAN = """Customers want their invoices without calling us.
+
+- [ ] Export invoices as PDF
+- [ ] Let customers sign in
+
+Uses: shop/web#1
+"""
+COMMANDS = ("docs --link-theory", "docs --changelog --since 7d", "docs --summary", "docs --updates")
+FAILED = re.compile("because the (model gave no usable answer|budget for models is used up)")
+NAMED = "the model `openai/smollm2`"
+"""A text says either why the model's answer was not used, or that it was."""
+
+
+@pytest.fixture(scope="module")
+def llama(python: Path) -> Iterator[dict[str, str]]:
+    """The settings for a server on one thread: more of them are far slower on a busy machine."""
+    if not (LLAMA / "smollm2.gguf").exists():
+        pytest.skip("needs llama.cpp and SmolLM2: make llama")
+    command = [f"{LLAMA}/program/bin/llama-server", "--model", f"{LLAMA}/smollm2.gguf"]
+    options = "--host 127.0.0.1 --port 0 --threads 1 --parallel 1 --ctx-size 4096 --metrics"
+    with subprocess.Popen(
+        [*command, *options.split()], stderr=subprocess.PIPE, text=True
+    ) as server:
+        assert server.stderr is not None
+        try:
+            found = (re.search(r"server is listening on (\S+)", line) for line in server.stderr)
+            address = next(filter(None, found))[1]
+            Thread(target=server.stderr.read, daemon=True).start()
+            yield {
+                "ECOS_LLM": "openai/smollm2",
+                "ECOS_LLM_BASE_URL": f"{address}/v1",
+                "ECOS_LLM_CONTEXT": "4096",
+                "ECOS_LLM_ANSWER_TOKENS": "48",
+                "ECOS_LLM_TIMEOUT": "600",
+                "ECOS_LLM_RUN_BUDGET": "calls=6 tokens=20000 seconds=1800",
+            }
+        finally:
+            server.kill()
+
+
+def computed(settings: dict[str, str]) -> int:
+    """The tokens that the server has read and written, by its own count."""
+    address = settings["ECOS_LLM_BASE_URL"].replace("/v1", "/metrics")
+    text = httpx.get(address, trust_env=False, timeout=None).text
+    counts = re.findall(r"(?m)^llamacpp:(?:prompt_tokens|tokens_predicted)_total (\d+)", text)
+    return sum(map(int, counts))
+
+
+def spent(lab: Lab) -> Spent:
+    return spent_today(lab.stage.run.bot.state, lab.stage.clock())
+
+
+async def answer(lab: Lab, plan: str, command: str) -> str:
+    before = len(lab.comments(plan))
+    lab.comment(plan, f"/ecos {command}")
+    await lab.stage.rest()
+    return "\n".join(lab.comments(plan)[before + 1 :])
+
+
+async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_path: Path) -> None:
+    settings = replace(read_crew_settings(texts_of(llama), llama), background=False)
+    async with run_lab(tmp_path, variant=Variant(crews=settings)) as lab:
+        other, plan = lab.open("web", "Portal"), lab.open("api", "Invoices", PLAN)
+        for master in (other, plan):
+            lab.comment(master, "/ecos track")
+        lab.open("api", "Export the invoices as PDF files", f"Part-Of: {plan}")
+        lab.act(acts.CloseIssue(USER, RepoName(OWNER, "api"), 2))
+        await lab.stage.rest()
+        for command in COMMANDS:
+            before, counted = spent(lab), await asyncio.to_thread(computed, llama)
+            said = await answer(lab, plan, command)
+            used = spent(lab).less(before)
+
+            assert used.calls, said
+            assert used == used.up_to(settings.run), command
+            assert 0 < await asyncio.to_thread(computed, llama) - counted <= used.tokens, command
+            assert bool(FAILED.search(said)) != (NAMED in said), said
+
+
+def test_the_doctor_says_what_the_model_answered(llama: dict[str, str]) -> None:
+    (found,) = (one for one in crews(llama, None, Instant(0)) if one.about == "crews, model")
+
+    assert re.search("answered a small question|no usable answer .*(no valid|cut off)", found.words)
