@@ -13,6 +13,7 @@ from bot.features.claims.runs.comment.feature import RUN_COMMENTS
 from bot.features.claims.runs.feature import RUNNING
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
+from bot.features.drafts.lines.feature import PLAN_LINES
 from bot.features.folding.feature import FOLDING
 from bot.features.imports.feature import IMPORTS
 from bot.features.labels.feature import LABELS
@@ -35,6 +36,7 @@ FEATURES: tuple[Feature, ...] = (
     LABELS,
     CHECKS,
     DRAFTS,
+    PLAN_LINES,
     NATIVE,
     UNDO,
     CONFIG_FILES,

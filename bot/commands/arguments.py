@@ -33,6 +33,7 @@ class Slot(Enum):
     ISSUE = "--issue <item>"
     AUTO = "--auto-update"
     STOP = "--stop"
+    TICK = "--tick"
     SINCE = "--since <YYYY-MM-DD>|<days>d"
     DRAFT = "<draft>"
     REASON = "<reason>"
@@ -49,6 +50,7 @@ KEYWORDS = {
     "auto-update": Slot.AUTO,
     "since": Slot.SINCE,
     "stop": Slot.STOP,
+    "tick": Slot.TICK,
     "label": Slot.LABEL,
     "without-label": Slot.WITHOUT_LABEL,
     **{purpose.value: Slot.PURPOSE for purpose in Purpose},
@@ -86,6 +88,7 @@ class Arguments:
     issue: Mention | None = None
     auto: bool | None = None
     stop: bool | None = None
+    tick: bool | None = None
     since: date | Duration | None = None
     draft: DraftId | None = None
     what: str | None = None
@@ -161,6 +164,8 @@ class Filling:
                 raise self.refusal(MistakeKind.UNKNOWN_OPTION, word, likeness(word.text, options))
             else:
                 self._take_bare(word)
+        if self.filled.tick:
+            self.filled.purpose = Purpose.LINES
         return self.filled
 
     def refusal(self, kind: MistakeKind, word: Word, suggestion: str | None = None) -> Refusal:
@@ -169,7 +174,7 @@ class Filling:
     def take_named(self, slot: Slot, keyword: Word) -> None:
         if slot in self.filled.slots() and slot not in _REPEATED:
             raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
-        if slot in (Slot.PURPOSE, Slot.AUTO, Slot.STOP):
+        if slot in (Slot.PURPOSE, Slot.AUTO, Slot.STOP, Slot.TICK):
             self._take_flag(slot, keyword)
             return
         if self.at == len(self.words):
@@ -203,8 +208,14 @@ class Filling:
             self.filled.purpose = Purpose(keyword.text.lower())
         elif slot is Slot.AUTO:
             self.filled.auto = True
+        elif slot is Slot.TICK:
+            self.filled.tick = True
         else:
             self.filled.stop = True
+        if self.filled.tick and (
+            self.filled.auto or self.filled.purpose not in (None, Purpose.LINES)
+        ):
+            raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
 
     def _named_item(self, word: Word) -> Mention:
         item = self._item()

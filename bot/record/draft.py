@@ -20,6 +20,8 @@ class Purpose(StrEnum):
     SUMMARY = "summary"
     CHANGELOG = "changelog"
     BIBLIOGRAPHY = "bibliography"
+    LINES = "lines"
+    """Edits of the plan's own lines."""
 
 
 SECTION_PURPOSES = (

@@ -101,9 +101,10 @@ class HeadObserved(Fact):
 
 @kind("body-seen")
 class BodySeen(Fact):
-    """People's text in the body of ``item`` at GitHub's time ``at``. Only for bodies with a section by ecos.
+    """People's text in the body of ``item`` at GitHub's time ``at``. Only for bodies that ecos writes to.
 
     ``ours``: ecos wrote the body at that time, and ``replaced`` is the text before it, according to the webhook.
+    ``planned``: no edit yet; ecos is about to edit lines of ``replaced``, which gives ``text``.
     """
 
     item: IssueId
@@ -111,6 +112,7 @@ class BodySeen(Fact):
     at: Instant
     ours: bool = False
     replaced: TextId | None = None
+    planned: bool = False
 
 
 @kind("item-removed")

@@ -107,7 +107,8 @@ class ItemWritten:
     issue was transferred, if that opened it. ``head``: the newest commit of a pull request. ``since``: when it got its
     state, if a list said so. ``marks``: of an issue. ``assignee``: whom the sender assigned or unassigned.
     ``branches``, ``merged_by``: of a pull request, if a webhook showed them. ``label``: the digest of the label that
-    the sender added.
+    the sender added. ``relayed``: ecos edited lines of the text ``replaced``, and passes the result on as a text of the
+    sender, who wrote that one.
     """
 
     source: Source
@@ -124,6 +125,7 @@ class ItemWritten:
     branches: Branches | None = None
     merged_by: Actor | None = None
     label: str | None = None
+    relayed: bool = False
 
 
 @kind("item-deleted")

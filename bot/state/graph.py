@@ -153,11 +153,12 @@ def _remove_item(branch: State, item: IssueId, index: Index) -> None:
 
 
 def see_body(branch: State, seen: BodySeen, index: Index) -> None:
-    """Keep the last edits by people, then the last ones by ecos, each in GitHub's order."""
+    """Keep the last edits by people, then the last ones by ecos, each in GitHub's order, and its last planned one."""
     known = sorted((*branch.bodies.get(seen.item, ()), seen), key=attrgetter("at"))
     people = [one for one in known if not one.ours][-BODIES:]
-    ours = [one for one in known if one.ours][-BODIES:]
-    branch.bodies = branch.bodies.set(seen.item, (*people, *ours))
+    ours = [one for one in known if one.ours and not one.planned][-BODIES:]
+    planned = [one for one in known if one.planned][-1:]
+    branch.bodies = branch.bodies.set(seen.item, (*people, *ours, *planned))
     touch(branch, seen.item, index)
 
 

@@ -26,10 +26,10 @@ def code(line: str) -> str:
     return f"{fence}{pad}{line}{pad}{fence}"
 
 
-def fenced(text: str) -> str:
+def fenced(text: str, language: str = "text") -> str:
     """``text`` as a block of code, in which nothing is markup."""
     fence = "`" * max((3, *(len(run) + 1 for run in _RUNS.findall(text))))
-    return f"{fence}text\n{text}\n{fence}"
+    return f"{fence}{language}\n{text}\n{fence}"
 
 
 def escaped(words: str) -> str:

@@ -61,7 +61,7 @@ def progress(plan: IssueId, work: Work) -> Progress:
         items = tuple(dict.fromkeys(map(work.original, named)))
         # one pull request may do what several entries ask for
         if not counted.issuperset(items) or (entry and all(is_pull(one, work) for one in items)):
-            pieces.append(Piece(items, _end(items, work), entry))
+            pieces.append(Piece(items, end_of(items, work), entry))
             counted.update(items)
 
     for entry in entries:
@@ -106,7 +106,8 @@ def can_be_closed(plan: IssueId, work: Work) -> bool:
     return finished and not work.blockers(plan) and not scope(plan, work)
 
 
-def _end(items: tuple[IssueId, ...], work: Work) -> Status | None:
+def end_of(items: tuple[IssueId, ...], work: Work) -> Status | None:
+    """How the piece of work ended that consists of ``items``; ``None`` while it is open."""
     wanted = [one for one in items if not is_dropped(one, work.state)]
     if not wanted:
         return Status.DROPPED

@@ -72,7 +72,9 @@ def test_the_help_says_where_an_option_takes_more_than_its_command() -> None:
     docs = row_of(Docs())
 
     assert not docs.permission.covers(KEEPING)
-    assert docs.more() == f"`--auto-update` and `--stop` need {KEEPING.name.lower()} rights"
+    assert (
+        docs.more() == f"`--auto-update`, `--tick` and `--stop` need {KEEPING.name.lower()} rights"
+    )
 
 
 def test_every_slot_can_be_filled() -> None:

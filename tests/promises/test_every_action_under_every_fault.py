@@ -23,6 +23,7 @@ from bot.features.config_files.check import CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ToRead
 from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, THEORY
+from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.section import Plan
 from bot.features.folding.write import Minimize
 from bot.features.native.facts import Mirror
@@ -64,6 +65,7 @@ from bot.record.action import (
 )
 from bot.record.detail import CheckKept
 from bot.record.draft import Purpose
+from bot.record.inbound import Actor
 from bot.record.leaving import DeleteReplies
 from bot.record.link import Link
 from bot.record.message import HelpShown
@@ -289,6 +291,12 @@ def restoring(stage: Stage, crossed: bool = False) -> Task:
     return stage.task(action, text=CROSSED, restored=NEWER_PLAN, over=PLAN)
 
 
+def edited_lines(stage: Stage, found: str = PLAN) -> Task:
+    written(stage, with_section(found, THEORY, TEXT))
+    action = EditLines(stage.item, TextId("old"), TextId("new"), Actor(stage.me, "anna"), START)
+    return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN)
+
+
 def an_edit_that_crossed(stage: Stage) -> Task:
     written(stage, "Other words again.")
     return restoring(stage)
@@ -441,6 +449,20 @@ CASES = {
         if aspect != THEORY
     },
     "no section": Case(SECTION, "PATCH", lambda s: other_section(s, None), body, PLAN),
+    "edited lines": Case(
+        (EditLines, None),
+        "PATCH",
+        edited_lines,
+        restored,
+        (with_section(PLAN.replace("it", "it (#3)"), THEORY, TEXT), []),
+    ),
+    "lines that changed meanwhile": Case(
+        (EditLines, None),
+        "POST",
+        lambda s: edited_lines(s, NEWER_PLAN),
+        restored,
+        (with_section(NEWER_PLAN, THEORY, TEXT), [CROSSED]),
+    ),
     "an edit put back": Case(
         RESTORE,
         "PATCH",

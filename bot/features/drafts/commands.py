@@ -86,7 +86,8 @@ RESEARCH = CommandSpec(
 class Docs(Command):
     """Ask for a draft of a section of an issue; ``issue`` None: the thread's item.
 
-    ``auto``: once approved, keep it up to date. ``stop``: stop doing so.
+    ``auto``: once approved, keep it up to date. ``tick``: no draft; tick finished boxes from now on. ``stop``: stop
+    doing so.
     """
 
     purpose: Purpose = Purpose.LINK_THEORY
@@ -94,6 +95,7 @@ class Docs(Command):
     auto: bool = False
     stop: bool = False
     since: date | Duration | None = None
+    tick: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +121,12 @@ class Drafts(Command):
 def _docs(filled: Arguments) -> Docs:
     assert filled.purpose is not None, "PURPOSE is among the needs"
     return Docs(
-        filled.purpose, filled.issue, bool(filled.auto), bool(filled.stop), since=filled.since
+        filled.purpose,
+        filled.issue,
+        bool(filled.auto),
+        bool(filled.stop),
+        filled.since,
+        bool(filled.tick),
     )
 
 
@@ -131,7 +138,8 @@ def _docs_words(command: Docs) -> Words:
         if isinstance(command.since, date)
         else duration_words(command.since)[1:]
     )
-    return (f"--{command.purpose}", "--since" if since else None, *since, *issue, auto, stop)
+    what = "--tick" if command.tick else f"--{command.purpose}"
+    return (what, "--since" if since else None, *since, *issue, auto, stop)
 
 
 ROWS = (
@@ -141,17 +149,20 @@ ROWS = (
         group=Group.DRAFTS,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.PURPOSE, Slot.ISSUE, Slot.AUTO, Slot.STOP, Slot.SINCE),
+        slots=(Slot.PURPOSE, Slot.ISSUE, Slot.AUTO, Slot.STOP, Slot.SINCE, Slot.TICK),
         needs=(Slot.PURPOSE,),
         build=_docs,
         words=_docs_words,
-        usage="/ecos docs --link-theory|--findings|--updates|--summary|--changelog "
+        usage="/ecos docs --link-theory|--findings|--updates|--summary|--changelog|--lines|--tick "
         "[--issue <item>] [--since <date>] [--auto-update|--stop]",
         has_more=True,
         examples=(
             "/ecos docs --link-theory",
             "/ecos docs --link-theory --issue WAZAA#29 --auto-update",
             "/ecos docs --link-theory --stop",
+            "/ecos docs --lines",
+            "/ecos docs --tick",
+            "/ecos docs --tick --stop",
             "/ecos docs --findings",
             "/ecos docs --summary",
             "/ecos docs --changelog --since 7d",

@@ -24,6 +24,7 @@ from bot.features.drafts.facts import (
     SectionEnd,
     SectionEnded,
 )
+from bot.features.drafts.lines import rules as lines
 from bot.features.drafts.messages import (
     AutoUpdateEnded,
     AutoUpdateRefused,
@@ -76,8 +77,9 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
     item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return Answer(item)
-    persistent = command.auto or command.stop
-    if persistent and not PURPOSES[command.purpose].updated:
+    persistent = command.auto or command.stop or command.tick
+    ticks = command.tick or (command.stop and command.purpose is Purpose.LINES)
+    if persistent and not (ticks or PURPOSES[command.purpose].updated):
         return Answer(AutoUpdateRefused(command.purpose))
     needed = KEEPING if persistent else Permission.TRIAGE
     right = right_in(item.repo, speaker, situation)
@@ -86,6 +88,8 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
         name = "research" if command.purpose is Purpose.BIBLIOGRAPHY else "docs"
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, needs))
     by = Provenance(speaker.provenance.by, speaker.provenance.login, right)
+    if ticks:
+        return lines.switch(item, None if command.stop else by, situation.known)
     if command.stop:
         section = SECTIONS[command.purpose].of(situation.known).get(item)
         news = section is not None and section.auto is not None

@@ -130,7 +130,7 @@ async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[
     if isinstance(asked.inbound, CommentWritten) and not (asked.commands or asked.inbound.edited):
         return (), ()
     seen: list[Detail] = []
-    for name in _approved(asked):
+    for name in approved_in(asked):
         seen.append(await _proposal(asking, name, asked.state, asked.own))
         seen += await _erased(asking, name, asked.state)
     if isinstance(asked.inbound, DraftOutdated):
@@ -162,7 +162,7 @@ async def _erased(asking: Asking, name: DraftId, state: State) -> tuple[Quotatio
     return ()
 
 
-def _approved(asked: Asked) -> dict[DraftId, None]:
+def approved_in(asked: Asked) -> dict[DraftId, None]:
     """The drafts that somebody approves."""
     names: dict[DraftId, None] = {}
     if isinstance(asked.inbound, DraftJudged) and asked.inbound.approves:

@@ -8,6 +8,7 @@ from collections.abc import Callable
 
 from bot.features.drafts import quoting, stamps
 from bot.features.drafts.facts import DraftApproved
+from bot.features.drafts.lines import rules as lines
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import DraftWriter
@@ -56,4 +57,7 @@ PURPOSES = {
     Purpose.SUMMARY: PurposeRow(DraftRunner, stamps.cites_changed, "summary"),
     Purpose.CHANGELOG: PurposeRow(DraftRunner, stamps.cites_changed, "changelog"),
     Purpose.BIBLIOGRAPHY: PurposeRow(PapersWriter, stamps.cites_changed, "bibliography"),
+    Purpose.LINES: PurposeRow(
+        DraftRunner, stamps.cites_changed, "lines", effect=Effect(lines.approve, lines.latest)
+    ),
 }

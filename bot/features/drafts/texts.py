@@ -51,6 +51,7 @@ def _proposed(message: DraftProposed, audience: Audience) -> str:
         auto=draft.auto,
         replaces=is_theirs(draft.item, draft.purpose, audience.state),
         extends=draft.extends is not None,
+        edits=draft.purpose is Purpose.LINES,
     )
     # The provider's or model's own words about a fault are for the operator only.
     fault = draft.fault and say.template_used(why=say.why_failed(fault=draft.fault.value))

@@ -6,13 +6,13 @@ The whole section is removed when one of the repositories that it names may not 
 from dataclasses import replace
 
 from bot.features.drafts.facts import ASPECTS, SectionEnd, SectionEnded
+from bot.features.drafts.lines.write import rested
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.section import Plan, section, settle_section
 from bot.features.drafts.table import SECTIONS, Section
 from bot.features.drafts.texts import TEXTS
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
-from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogText
 from bot.record.action import Refresh
@@ -20,9 +20,7 @@ from bot.record.draft import Purpose
 from bot.record.payload import Done
 from bot.state.kept import Kept
 from bot.state.model import State
-from bot.state.pending import is_ahead
 from bot.text.section import digest
-from bot.vocabulary import Instant
 
 
 def _section(action: Refresh, state: State) -> Section | None:
@@ -57,17 +55,6 @@ def _stands(done: Done) -> bool | None:
     return False if SectionEnded(SectionEnd.GONE) in done.details else None
 
 
-def _rested(action: Refresh, context: Context) -> Instant:
-    """Wait while an earlier write of another section may still take effect, since each sends the whole body."""
-    others = [Refresh(action.item, one) for one in ASPECTS.values() if one != action.aspect]
-    ends = (
-        one.last_attempt + 2 * context.limits.timeouts.quiet
-        for one in context.state.outbox.values()
-        if one.last_attempt and one.action in others and not is_ahead(one.last_attempt, context.now)
-    )
-    return Instant(max(ends, default=0))
-
-
 def _describe(action: Refresh, log: LogText) -> str:
     return f"update the {PURPOSES[Purpose(action.aspect)].undo} of {log.item(action.item)}"
 
@@ -82,7 +69,7 @@ _WRITE = WriteKind(
     perform=section,
     settle=settle_section,
     describe=_describe,
-    rested=_rested,
+    rested=rested,
     worded=worded,
     shown=lambda action, audience: section_text(action, audience) or "(no section)",
 )

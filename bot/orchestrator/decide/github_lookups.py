@@ -24,6 +24,7 @@ from bot.record.inbound import (
     CommentWritten,
     Inbound,
     ItemSnapshot,
+    ItemWritten,
     LookDue,
     OperatorSpoke,
     RepositorySnapshot,
@@ -104,7 +105,7 @@ class Questions:
         if isinstance(inbound, OperatorSpoke):
             meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
             self._hear(meant, None, None)
-        if self._same_second():
+        if self._same_second() and not _follows_known(inbound, state):
             self._refs[self._own_ref()] = FOREVER
         if isinstance(inbound, LookDue) and self._where is not None and inbound.item in state.items:
             ref = IssueRef(self._where.name, inbound.item.number)
@@ -406,3 +407,10 @@ class Questions:
         if before is not None and self._words(before.body) == stands:
             return before.body
         return self._own.body
+
+
+def _follows_known(inbound: Inbound, state: State) -> bool:
+    """Whether ``inbound`` is ecos's edit of the known description, so that their order is certain."""
+    if not isinstance(inbound, ItemWritten) or not inbound.relayed:
+        return False
+    return state.items[inbound.item.id].body == inbound.replaced

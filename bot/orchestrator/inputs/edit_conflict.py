@@ -30,6 +30,8 @@ def seen(inbound: Inbound, known: State, me: UserId) -> tuple[BodySeen, ...]:
         return (BodySeen(inbound.item.id, inbound.item.body, inbound.item.updated_at),)
     if inbound.change is not ItemChange.EDITED:
         return ()
+    if inbound.relayed:  # it counts as a person's edit right after the one that it is based on
+        return (BodySeen(inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)),)
     item, ours = inbound.item, inbound.source.sender.id == me
     before, noted = known.items.get(item.id), item.id in known.bodies
     written = noted or writes_body(item.id, known)
@@ -78,8 +80,9 @@ def lost(inbound: Inbound, known: State, me: UserId, contents: Contents) -> tupl
         _Edit(one, _words(one.text, contents), one.replaced and _words(one.replaced, contents))
         for one in sorted((*known.bodies.get(item, ()), *news), key=attrgetter("at"))
     ]
-    ours = [one for one in edits if one.seen.ours]
-    if not ours:
+    ours = [one for one in edits if one.seen.ours and not one.seen.planned]
+    planned = [(one.replaced, one.words) for one in edits if one.seen.planned]
+    if not ours or (ours[-1].replaced, ours[-1].words) in planned:
         return ()
     stands, at = ours[-1].words, ours[-1].at
     people = [one for one in edits if not one.seen.ours and one.at <= at]

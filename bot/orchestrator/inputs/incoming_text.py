@@ -222,6 +222,8 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
             return body + _comment(inbound, known, me)
         case CommentDeleted(_, item):
             return _body(item, item.author, known)
+        case ItemWritten(source, item, relayed=True):
+            return _body(item, source.sender, known, rewriting=True)
         case ItemWritten(Source(sender=Actor(id=by)), change=ItemChange.EDITED) if by == me:
             return ()  # the webhook of the person's edit says who wrote the text around ecos's section
         case ItemWritten(source, item, change, rewritten, moved_from=moved_from):

@@ -122,7 +122,7 @@ def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> b
     if source is None or source.sender.id != situation.me:
         return False
     news = (ItemChange.OPENED, ItemChange.CLOSED)
-    return not (isinstance(inbound, ItemWritten) and inbound.change in news)
+    return not (isinstance(inbound, ItemWritten) and (inbound.change in news or inbound.relayed))
 
 
 _STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)

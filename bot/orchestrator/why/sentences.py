@@ -55,6 +55,8 @@ class Sentences(LogText):
         match inbound:
             case CommentWritten(_, item, comment, imported=True):
                 return f"listed: {self.place(Origin(item.id, comment.id))}"
+            case ItemWritten(_, item, relayed=True):
+                return f"ecos edited lines of {self.item(item.id)}"
             case ItemWritten(_, item, imported=True):
                 return f"listed: {self.item(item.id)}"
             case PageListed(source, _, _, items, texts, relations):

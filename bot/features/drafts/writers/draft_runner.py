@@ -13,8 +13,10 @@ from bot.crews.findings import findings
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts.inbounds import BRIEF, CrewReported, CrewStepped, MastersSeen
+from bot.features.drafts.lines.proposal import proposal
 from bot.features.drafts.stamps import rests_on, stamped
 from bot.features.drafts.table import OPEN, Draft, seen_at
+from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers import masters, theory
 from bot.features.drafts.writers.briefing import brief
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
@@ -96,7 +98,7 @@ class DraftRunner(DraftWriter):
 
     def _writes(self, purpose: Purpose) -> bool:
         """This writer takes all purposes that need a crew, since they share the day's budget."""
-        return purpose is self.purpose or purpose in REPORTS
+        return purpose in (self.purpose, Purpose.LINES, *REPORTS)
 
     async def _write(self, name: DraftId) -> None:
         try:
@@ -137,6 +139,11 @@ class DraftRunner(DraftWriter):
             if text is None:
                 raise NoDraft(CrewFault.EMPTY)
             return text, tuple(sorted(report.cited))
+        if draft.purpose is Purpose.LINES:
+            signature = theory.signature(TEXTS[made.language], finished)
+            if (edits := proposal(made, finished.pairs, signature, audience)) is None:
+                raise NoDraft(CrewFault.EMPTY)
+            return edits
         found = findings(made, finished.pairs, guessed=finished.engine is Engine.TEMPLATE)
         if not found:
             raise NoDraft(CrewFault.NO_PLAN)
@@ -176,7 +183,7 @@ class DraftRunner(DraftWriter):
     async def _found(self, name: DraftId) -> Finished:
         """Run a crew from the steps that the log contains."""
         draft, made = self._briefed(name)
-        if draft.purpose in REPORTS and not (made.theory and made.work):
+        if draft.purpose in (Purpose.LINES, *REPORTS) and not (made.theory and made.work):
             return Finished((), Engine.TEMPLATE)
         done = tuple(
             Step(step, words)

@@ -1,0 +1,135 @@
+"""Decides edits of a plan's lines: on an approval, on `--tick`, and on `/ecos undo`. Pure."""
+
+from collections.abc import Iterator
+
+from bot.features.drafts.facts import DraftApproved
+from bot.features.drafts.lines.facts import (
+    LINES,
+    Box,
+    BoxesSeen,
+    DiffApplied,
+    DiffRefused,
+    EditLines,
+    LinesDecided,
+    LinesRead,
+    LinesUndone,
+    TickingChanged,
+    TickingSet,
+    TicksDue,
+    boxes_of,
+    lines_at,
+)
+from bot.features.drafts.table import OPEN
+from bot.frozen import replace
+from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.reversal import Act, Reversal
+from bot.record.action import Action, Reply
+from bot.record.fact import BodySeen, Fact
+from bot.record.inbound import Actor, Inbound, ItemWritten
+from bot.record.leaving import ThreadLeft
+from bot.record.link import Origin, Provenance
+from bot.record.message import Message
+from bot.state.feature_tables.plans import ENTRIES
+from bot.state.model import State
+from bot.vocabulary import DraftId, IssueId, Permission, TextId
+
+
+def switch(item: IssueId, by: Provenance | None, state: State) -> Answer:
+    """Start to tick boxes for ``by``, or stop."""
+    facts = (TickingSet(item, by), *_newly_ticked(item, state)) if by else (TickingSet(item),)
+    return Answer(TickingChanged(item, by is not None), facts)
+
+
+def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
+    name, state = approved.draft, situation.known
+    item = OPEN.of(state)[name].item
+    made = next(
+        (one for one in situation.observed.details.every(DiffApplied) if one.draft == name), None
+    )
+    if made is None or made.text is None:
+        return DiffRefused(name)
+    edit = replace(_edit(item, made.over, made.text, state), asked=True)
+    return _decided(edit, state, name)
+
+
+def latest(item: IssueId, state: State) -> DraftId | None:
+    return lines_at(item, state).draft
+
+
+def _edit(item: IssueId, over: TextId, text: TextId, state: State) -> EditLines:
+    """The text stays its last writer's, so that ecos's edit confirms no link and voids none."""
+    known, statement = state.items[item], state.statements.get(Origin(item))
+    writer = known.author
+    if statement is not None and (by := statement.provenance).by != writer.id:
+        writer = Actor(by.by, by.login, by.login.endswith("[bot]"))
+    return EditLines(item, over, text, writer, known.updated_at)
+
+
+def _decided(edit: EditLines, state: State, draft: DraftId | None = None) -> tuple[Fact, ...]:
+    """From the first ``BodySeen`` on, people's edits are stored, so that one that crosses the write is restored."""
+    first = BodySeen(edit.item, edit.over, state.items[edit.item].created_at)
+    planned = BodySeen(edit.item, edit.text, edit.since, True, edit.over, planned=True)
+    return (*(() if edit.item in state.bodies else (first,)), planned, LinesDecided(edit, draft))
+
+
+def rule(inbound: Inbound, situation: Situation) -> Decision:
+    if not (situation.heard or isinstance(inbound, TicksDue | ThreadLeft | ItemWritten)):
+        return NOTHING
+    item, state = lane_of(inbound), situation.known
+    if item is None or (lines := LINES.of(state).get(item)) is None:
+        return NOTHING
+    if isinstance(inbound, TicksDue):
+        return _due(inbound, lines.ticking, situation) if lines.ticking else NOTHING
+    if isinstance(inbound, ThreadLeft):
+        return Decision((TickingSet(item),)) if lines.ticking else NOTHING
+    facts = [*_newly_ticked(item, state)]
+    if isinstance(inbound, ItemWritten) and inbound.relayed and inbound.item.body:
+        facts.append(LinesRead(item, inbound.item.body))
+    return Decision(tuple(facts)) if facts else NOTHING
+
+
+def _newly_ticked(item: IssueId, state: State) -> Iterator[Fact]:
+    entries = known.entries if (known := ENTRIES.of(state).get(item)) else ()
+    boxes = boxes_of(entries)
+    ticked: set[Box] = {box for one in entries if one.ticked for box in boxes[one.start]}
+    if new := ticked.difference(lines_at(item, state).ticked):
+        yield BoxesSeen(item, tuple(sorted(new)))
+
+
+def _due(due: TicksDue, by: Provenance, situation: Situation) -> Decision:
+    item, state = due.item, situation.known
+    if by.by != OPERATOR and not situation.right(by.by, item.repo).covers(Permission.MAINTAIN):
+        ended = TickingChanged(item, on=False, lost=by.login)
+        return Decision((TickingSet(item),), (Reply(item, (ended,)),))
+    if state.items[item].body != due.over:
+        return NOTHING
+    edit = replace(_edit(item, due.over, due.text, state), boxes=due.boxes)
+    return Decision(_decided(edit, state))
+
+
+def writes(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+    for item in sorted(LINES.changed(before.known, changes.after)):
+        wanted = lines_at(item, changes.after).wanted
+        if wanted is not None and wanted != lines_at(item, before.known).wanted:
+            yield wanted
+
+
+def _acts(item: IssueId, state: State) -> Iterator[Act]:
+    lines = lines_at(item, state)
+    if lines.written is not None and not lines.written.undoes:
+        yield Act(item, "lines", lines.at)
+
+
+def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
+    state = situation.known
+    written = lines_at(act.item, state).written
+    assert written is not None, "only what was written is an act"
+    edit = replace(_edit(act.item, written.text, written.over, state), asked=True, undoes=True)
+    return Answer(LinesUndone(act.item), _decided(edit, state))
+
+
+REVERSAL = Reversal(_acts, _take_back, needed=Permission.WRITE)
