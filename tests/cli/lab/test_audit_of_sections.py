@@ -143,12 +143,12 @@ def test_a_step_that_was_taken_twice_is_noticed(played: Played) -> None:
     ("wrong", "found"),
     [
         (expecting("section", on="docs#3"), "there stands none"),
-        (expecting("section", on="docs#8", contains="attic"), 'there stands "## Plan and'),
-        (expecting("section", on="docs#8", lacks="Rivers"), 'there stands "## Plan and'),
-        (expecting("no-section", on="docs#8"), 'there stood "## Plan and'),
+        (expecting("section", on="docs#8", contains="attic"), "there stands '## Plan and"),
+        (expecting("section", on="docs#8", lacks="Rivers"), "there stands '## Plan and"),
+        (expecting("no-section", on="docs#8"), "there stood '## Plan and"),
         (
             expecting("no-section", on="docs#8", contains="is still open"),
-            'there stood "## Plan and',
+            "there stood '## Plan and",
         ),
         (
             expecting("no-text", **{"in": "public"}, contains="No work identified"),
@@ -169,7 +169,7 @@ def test_what_sections_say_may_not_be_said_anywhere(played: Played) -> None:
     )
 
     told = played.audit(expecting("no-text", contains="No work identified")).failures
-    assert any('octo/docs#8 read "## Plan and' in one for one in told)
+    assert any("octo/docs#8 read '## Plan and" in one for one in told)
 
 
 def test_sections_and_the_words_around_them_are_compared(drafted: Played, played: Played) -> None:
