@@ -37,6 +37,7 @@ jobs:
       - run: |
           sudo apt-get install --yes --no-install-recommends bubblewrap
           sudo sysctl --ignore kernel.apparmor_restrict_unprivileged_userns=0
+          echo "$CONDA/condabin" >> "$GITHUB_PATH"
         if: matrix.part == 'rest'
       - run: make test-long PARTS=${{ matrix.part }} JOBS=4
         env:
