@@ -14,6 +14,7 @@ from bot.features.claims.runs.feature import RUNNING
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
 from bot.features.drafts.lines.feature import PLAN_LINES
+from bot.features.drafts.split.feature import SPLITTING
 from bot.features.folding.feature import FOLDING
 from bot.features.imports.feature import IMPORTS
 from bot.features.labels.feature import LABELS
@@ -36,6 +37,7 @@ FEATURES: tuple[Feature, ...] = (
     LABELS,
     CHECKS,
     DRAFTS,
+    SPLITTING,
     PLAN_LINES,
     NATIVE,
     UNDO,

@@ -94,6 +94,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("crewai", "Form a team, assign work, or measure it", "--assign-tasks", "agents"),
     ),
     "Drafts": (
+        Entry("split", "Propose the issues that a plan lacks", "api#12", COMMENT),
         Entry("docs", "Propose a section for an issue", "--link-theory --issue api#12", COMMENT),
         Entry(
             "research",
@@ -102,7 +103,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
             "plans.drafting",
         ),
         Entry("drafts", "List the drafts that await approval", "", COMMENT),
-        Entry("approve", "Insert a draft into its issue", "1f0c7a2e", COMMENT),
+        Entry("approve", "Insert a draft into its issue, or file a split", "1f0c7a2e", COMMENT),
         Entry("reject", "Discard a draft", "1f0c7a2e", COMMENT),
     ),
     "Running the bot": (

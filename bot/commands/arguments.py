@@ -53,7 +53,7 @@ KEYWORDS = {
     "tick": Slot.TICK,
     "label": Slot.LABEL,
     "without-label": Slot.WITHOUT_LABEL,
-    **{purpose.value: Slot.PURPOSE for purpose in Purpose},
+    **{purpose.value: Slot.PURPOSE for purpose in Purpose if purpose is not Purpose.SPLIT},
 }
 """Written bare or as an option: ``as uses``, ``--as uses``, ``--as=uses``."""
 

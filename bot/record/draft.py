@@ -20,6 +20,8 @@ class Purpose(StrEnum):
     SUMMARY = "summary"
     CHANGELOG = "changelog"
     BIBLIOGRAPHY = "bibliography"
+    SPLIT = "split"
+    """The issues that a plan lacks."""
     LINES = "lines"
     """Edits of the plan's own lines."""
 

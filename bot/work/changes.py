@@ -10,14 +10,14 @@ from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
 from bot.state.feature_tables.holds import HOLDS
-from bot.state.feature_tables.plans import DIGESTS, ENTRIES, TRACKED
+from bot.state.feature_tables.plans import DIGESTS, ENTRIES, SERVED, TRACKED
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 
-_SPREADING = (MARKS, ENTRIES, DIGESTS, WAIVED, BRANCHES)
+_SPREADING = (MARKS, ENTRIES, SERVED, DIGESTS, WAIVED, BRANCHES)
 _OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, *HOLDS)
 TABLES: tuple[FeatureTable[IssueId, Any], ...] = (*_SPREADING, *_OWN)
 

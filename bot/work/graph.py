@@ -8,10 +8,10 @@ from typing import NamedTuple
 from bot.frozen import dataclass, replace
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import ENTRIES, SERVED
 from bot.state.model import Proof, State
 from bot.state.repo_settings import masters
-from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
+from bot.vocabulary import IssueId, ItemKind, Relation, RepoId, TextId
 
 Ends = Mapping[IssueId, Link]
 """Items, each with the link that leads to it."""
@@ -100,7 +100,9 @@ class Graph:
         return known
 
     def entries(self, plan: IssueId) -> tuple[PlanEntry, ...]:
-        """The entries of ``plan`` that count. They name only visible items whose mention is confirmed."""
+        """The entries of ``plan`` that count. They name only visible items whose mention is confirmed, and the
+        parts that a split filed for them.
+        """
         return self._list(plan).entries
 
     def parts(self, item: IssueId) -> Ends:
@@ -189,6 +191,7 @@ class Graph:
             return _NO_ENTRIES
         entries: list[PlanEntry] = []
         requires, required_by = dict[IssueId, dict[IssueId, Link]](), defaultdict(list)
+        filed = self._filed(plan, known.text)
         for entry in known.entries:
             if entry.loose and plan not in self.masters:
                 continue
@@ -199,9 +202,19 @@ class Graph:
                 requires.setdefault(item, {}).update(needed)
                 for one in needed:
                     required_by[one].append(item)
+            if entry.start in filed:
+                items = tuple(dict.fromkeys((*items, *filed[entry.start])))
             if items or entry.ticked is not None:
                 entries.append(replace(entry, items=items, requires=tuple(needed)))
         return _Listed(tuple(entries), requires, required_by)
+
+    def _filed(self, plan: IssueId, text: TextId) -> Mapping[int, Sequence[IssueId]]:
+        """The parts of ``plan`` that a split filed, by the start of their entry in ``text``."""
+        served, found = SERVED.of(self.state).get(plan), defaultdict[int, list[IssueId]](list)
+        for line in served.lines if served and served.text == text else ():
+            if line.item and line.item in self.near(plan).parts:
+                found[line.start].append(line.item)
+        return found
 
     def _may_be_part(self, item: IssueId, plan: IssueId) -> bool:
         """Whether a listed ``item`` is work of ``plan``: a list may also name the parent, or siblings."""

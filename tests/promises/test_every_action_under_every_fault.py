@@ -25,6 +25,7 @@ from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.section import Plan
+from bot.features.drafts.split.writes import ClosePart, Filed, FilePart
 from bot.features.folding.write import Minimize
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP
@@ -34,6 +35,7 @@ from bot.github.writes import kept_comment, marker, reply
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
 from bot.github.writes.label import Label
 from bot.github.writes.marker import text_of
+from bot.github.writes.new_issue import NewIssue
 from bot.github.writes.own_comments import Found, thread_path
 from bot.github.writes.task import GivenUp, Performed, Task, WriteTimeouts
 from bot.lab.sandbox import acts
@@ -191,7 +193,24 @@ def planned(stage: Stage, action: Action, method: str, path: str, **body: Any) -
 
 
 def a_discovery(stage: Stage) -> Task:
-    return stage.task(FileIssue(stage.item, Holder("ada"), TextId(""), None), plan="New", text=TEXT)
+    action = FileIssue(stage.item, Holder("ada"), TextId(""), None)
+    return stage.task(action, plan=NewIssue("New"), text=TEXT)
+
+
+def a_part(stage: Stage) -> Task:
+    action = FilePart(stage.item, DraftId("1f0c7a2e"), "N1", stage.item.repo)
+    return stage.task(action, plan=NewIssue("New", ("skill:rust",)), text=TEXT)
+
+
+def an_undone_part(stage: Stage) -> Task:
+    stage.do(a_part(stage))
+    (new,) = (one for one in stage.world.store.issues.values() if one.title == "New")
+    action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
+    return stage.task(action, plan=Filed(new.at.number, "New"), text=TEXT)
+
+
+def new_issues(stage: Stage) -> int:
+    return sum(one.open and one.title == "New" for one in stage.world.store.issues.values())
 
 
 def related(stage: Stage, relation: Relation, present: bool = True) -> Task:
@@ -430,10 +449,12 @@ CASES = {
         (FileIssue, None),
         "POST",
         a_discovery,
-        lambda s: sum(one.open and one.title == "New" for one in s.world.store.issues.values()),
+        new_issues,
         1,
         anew=True,
     ),
+    "an issue of a split": Case((FilePart, None), "POST", a_part, new_issues, 1, anew=True),
+    "an undone issue of a split": Case((ClosePart, None), "PATCH", an_undone_part, new_issues, 0),
     "a section": Case(SECTION, "PATCH", section, body, sectioned(TEXT)),
     "another section": Case(SECTION, "PATCH", other_section, body, sectioned(TEXT)),
     "a section approved anew": Case(SECTION, "PATCH", edited_section, body, sectioned(TEXT)),

@@ -3,13 +3,15 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from bot.features.claims.filing import IssueFiled
+from bot.features.claims.filing import FileIssue
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL, Assign
 from bot.features.drafts.closing import CloseProposal, ProposalClosed
 from bot.features.drafts.facts import ASPECTS
+from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN, SECTIONS, is_theirs
 from bot.features.rollup.comment import ROLL_UP
+from bot.github.writes.new_issue import IssueFiled
 from bot.log.history import Reading
 from bot.record import codec
 from bot.record.action import (
@@ -101,8 +103,8 @@ class Footprint:
                 known, closed = things.get(done.comment), done.details.get(ProposalClosed)
                 if known and known.reply and closed and closed.was == known.reply[1]:
                     things[done.comment] = replace(known, reply=(known.reply[0], done.text or ""))
-            case _ if filed := done.details.get(IssueFiled):
-                issue = IssueId(action.item.repo, filed.number)
+            case FileIssue() | FilePart() if filed := done.details.get(IssueFiled):
+                issue = IssueId(action.repo, filed.number)
                 things[issue] = Thing("filed issue", issue, stays=FILED)
             case _ if done.comment is not None and not isinstance(action, Refresh):
                 self._comments[done.action] = done.comment

@@ -69,7 +69,7 @@ def _command(row: CommandSpec[Any]) -> click.Command:
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         has_items = bool(_ITEMS & {*row.slots})
         line = (row.name, *(_STOP.sub("", word) if has_items else word for word in words))
-        act = docs if row.name == "docs" else send
+        act = docs if row.name in ("docs", "split") else send
         code = exit_code((act if row.acting else _answer)(environment, line), show_reply)
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(LOST_ITEM, err=True)

@@ -1,4 +1,4 @@
-"""Sends a command to the running bot, and waits for the draft that ``ecos docs`` or ``ecos research`` begins."""
+"""Sends a command to the running bot, and waits for the draft that ``ecos docs``, ``split`` or ``research`` begins."""
 
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -75,7 +75,7 @@ def show_reply(reply: Reply) -> None:
 
 
 def docs(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
-    """``words`` begin with ``docs``. The bot's first answer is printed at once."""
+    """``words`` begin with ``docs`` or ``split``. The bot's first answer is printed at once."""
     address(environment)  # raises if no bot runs, before anything is said
     if _lacks_issue(environment, words) and (master := first_master(environment)):
         words = (*words, "--issue", chosen(master))

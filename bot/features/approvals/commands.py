@@ -4,7 +4,6 @@ from typing import ClassVar
 
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
-from bot.features.approvals.facts import TextApproved
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, holder_of
 from bot.orchestrator.inputs.situation import Situation
@@ -12,7 +11,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.approvals import EDITS, SETTLING, Approval
+from bot.state.feature_tables.approvals import EDITS, SETTLING, Approval, TextApproved
 from bot.state.model import State
 from bot.text.templates import Texts
 from bot.vocabulary import IssueId, Permission

@@ -7,20 +7,14 @@ from bot.state.feature_tables.approvals import (
     APPROVALS,
     BOT_EDITS,
     DESCRIPTION,
-    Approval,
     BotEdit,
     Edit,
+    TextApproved,
     note_edit,
 )
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
-
-
-@kind("text-approved")
-class TextApproved(Fact):
-    item: IssueId
-    approval: Approval
 
 
 @kind("text-edited")

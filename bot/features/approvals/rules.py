@@ -1,7 +1,7 @@
 """Notes who edits a text, and takes a maintainer's label for an approval."""
 
 from bot.features.approvals.commands import approve
-from bot.features.approvals.facts import TextApproved, TextEdited
+from bot.features.approvals.facts import TextEdited
 from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
@@ -15,6 +15,7 @@ from bot.state.feature_tables.approvals import (
     EDITS,
     Approval,
     Edit,
+    TextApproved,
     approval_of,
     bot_editors,
 )

@@ -83,6 +83,34 @@ RESEARCH = CommandSpec(
 
 
 @dataclass(frozen=True, slots=True)
+class Split(Command):
+    """Ask for a proposal of the issues that a plan lacks; ``issue`` None: the thread's item."""
+
+    issue: Mention | None = None
+
+
+def _read_split(filling: Filling) -> Split:
+    filled = filling.run()
+    if filled.issue and filled.target:
+        raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, filling.words[-1])
+    return Split(filled.issue or filled.target)
+
+
+SPLIT = CommandSpec(
+    value=Split,
+    group=Group.DRAFTS,
+    permission=Permission.TRIAGE,
+    acting=True,
+    slots=(Slot.TARGET, Slot.ISSUE),
+    build=lambda _: Split(),
+    read=_read_split,
+    words=lambda command: ("--issue", reference(command.issue)) if command.issue else (),
+    usage="/ecos split [[--issue] <item>]",
+    examples=("/ecos split", "/ecos split --issue WAZAA#29"),
+)
+
+
+@dataclass(frozen=True, slots=True)
 class Docs(Command):
     """Ask for a draft of a section of an issue; ``issue`` None: the thread's item.
 
@@ -170,6 +198,7 @@ ROWS = (
         ),
     ),
     RESEARCH,
+    SPLIT,
     CommandSpec(
         value=Approve,
         group=Group.DRAFTS,

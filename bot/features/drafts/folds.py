@@ -40,6 +40,7 @@ from bot.record.link import Origin
 from bot.record.payload import Done
 from bot.record.text import Place
 from bot.state import graph
+from bot.state.feature_tables.approvals import Edit
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.feature_tables.spent import spend
 from bot.state.fold.erasing import place_at
@@ -107,8 +108,12 @@ def _draft(branch: State, fact: Drafted, index: Index, now: Instant) -> None:
     known = OPEN.of(branch).get(fact.draft)
     if known is None:
         return
+    edits = known.edits
+    if fact.by is not None:
+        edits = (*(one for one in edits if one.by != fact.by.by), Edit(fact.at, fact.by.by))
     drafted = replace(
         known,
+        edits=edits,
         engine=fact.engine,
         body=fact.body,
         cites=fact.cites,

@@ -10,7 +10,7 @@ from hashlib import sha256
 
 from bot.commands.arguments import Slot
 from bot.features.drafts import needs
-from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
+from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
 from bot.features.drafts.facts import (
     ASPECTS,
     AutoUpdateStopped,
@@ -35,6 +35,8 @@ from bot.features.drafts.messages import (
     SectionRemoved,
 )
 from bot.features.drafts.purposes import PURPOSES
+from bot.features.drafts.split.facts import SPLITS
+from bot.features.drafts.split.texts import SplitNotBegun
 from bot.features.drafts.table import OPEN, SECTIONS, open_at
 from bot.orchestrator.inputs.command_answer import (
     Answer,
@@ -52,12 +54,13 @@ from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
 from bot.state.feature_tables.sessions import sessions_at
 from bot.state.model import State
-from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, Permission
+from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, ItemKind, ItemState, Permission
 
 KEEPING = Permission.MAINTAIN
 """The right to start or stop the updates of a section."""
 JUDGING = Permission.WRITE
 """The right to approve or reject a draft: the same people may edit the issue's body on GitHub."""
+_COMMANDS = {Purpose.BIBLIOGRAPHY: "research", Purpose.SPLIT: "split"}
 
 
 def draft_id(cause: str, item: IssueId) -> DraftId:
@@ -70,6 +73,18 @@ def _research(command: Research, speaker: Speaker, situation: Situation) -> Answ
     if remark := command.domain:
         domain = Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
     return _docs(Docs(Purpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain)
+
+
+def _split(command: Split, speaker: Speaker, situation: Situation) -> Answer:
+    item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
+    if isinstance(item, MistakeNoted):
+        return Answer(item)
+    known, last = situation.known.items[item], SPLITS.of(situation.known).get(item)
+    if (known.kind, known.state) != (ItemKind.ISSUE, ItemState.OPEN):
+        return Answer(SplitNotBegun(underway=False))
+    if last is not None and last.underway:
+        return Answer(SplitNotBegun(underway=True))
+    return _docs(Docs(Purpose.SPLIT, command.issue), speaker, situation)
 
 
 def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | str = "") -> Answer:
@@ -85,7 +100,7 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
     right = right_in(item.repo, speaker, situation)
     if not right.covers(needed):
         needs = needed.name.lower()
-        name = "research" if command.purpose is Purpose.BIBLIOGRAPHY else "docs"
+        name = _COMMANDS.get(command.purpose, "docs")
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, needs))
     by = Provenance(speaker.provenance.by, speaker.provenance.login, right)
     if ticks:
@@ -205,6 +220,7 @@ def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | Mi
 MEANINGS = (
     CommandHandler(Docs, _docs, elsewhere=needs.places_of, in_order=True),
     CommandHandler(Research, _research, elsewhere=needs.places_of, in_order=True),
+    CommandHandler(Split, _split, elsewhere=needs.places_of, in_order=True),
     CommandHandler(Approve, _approve, reads=needs.judging),
     CommandHandler(Reject, _reject, reads=needs.judging),
     CommandHandler(Drafts, _list, reads=needs.listing),

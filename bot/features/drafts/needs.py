@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from bot.errors import Outage
 from bot.features.drafts import proposal_check, stamps
-from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research
+from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
 from bot.features.drafts.facts import ASPECTS, ProposalSeen, QuotationErased, Redrafted
 from bot.features.drafts.inbounds import (
     CrewReported,
@@ -115,7 +115,7 @@ def meant_by(name: DraftId | None, here: IssueId | None, state: State) -> list[D
 
 
 def places_of(
-    command: Docs | Research, where: RepositorySnapshot | None, state: State
+    command: Docs | Research | Split, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
     """The other repository in which something is to be drafted."""
     if command.issue is not None:

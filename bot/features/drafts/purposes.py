@@ -9,8 +9,9 @@ from collections.abc import Callable
 from bot.features.drafts import quoting, stamps
 from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.lines import rules as lines
+from bot.features.drafts.split import approval as split
+from bot.features.drafts.split.runner import CrewRunner
 from bot.features.drafts.table import Draft
-from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import DraftWriter
 from bot.features.drafts.writers.findings_writer import FindingsWriter
 from bot.features.drafts.writers.papers_writer import PapersWriter
@@ -51,13 +52,16 @@ class PurposeRow:
 
 
 PURPOSES = {
-    Purpose.LINK_THEORY: PurposeRow(DraftRunner, stamps.is_stale, "section", updated=True),
+    Purpose.LINK_THEORY: PurposeRow(CrewRunner, stamps.is_stale, "section", updated=True),
     Purpose.FINDINGS: PurposeRow(FindingsWriter, quoting.is_stale, "findings", of_sessions=True),
-    Purpose.UPDATES: PurposeRow(DraftRunner, stamps.others_changed, "updates"),
-    Purpose.SUMMARY: PurposeRow(DraftRunner, stamps.cites_changed, "summary"),
-    Purpose.CHANGELOG: PurposeRow(DraftRunner, stamps.cites_changed, "changelog"),
+    Purpose.UPDATES: PurposeRow(CrewRunner, stamps.others_changed, "updates"),
+    Purpose.SPLIT: PurposeRow(
+        CrewRunner, split.is_stale, "split", effect=Effect(split.approve, split.latest)
+    ),
+    Purpose.SUMMARY: PurposeRow(CrewRunner, stamps.cites_changed, "summary"),
+    Purpose.CHANGELOG: PurposeRow(CrewRunner, stamps.cites_changed, "changelog"),
     Purpose.BIBLIOGRAPHY: PurposeRow(PapersWriter, stamps.cites_changed, "bibliography"),
     Purpose.LINES: PurposeRow(
-        DraftRunner, stamps.cites_changed, "lines", effect=Effect(lines.approve, lines.latest)
+        CrewRunner, stamps.cites_changed, "lines", effect=Effect(lines.approve, lines.latest)
     ),
 }

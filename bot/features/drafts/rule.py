@@ -41,13 +41,13 @@ from bot.features.drafts.messages import (
 )
 from bot.features.drafts.quoting import waiting_at
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, is_theirs, open_at, proposal_in
-from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.reply_limit import replying
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.action import React, Reaction, Reply
+from bot.record.action import React, Reaction
 from bot.record.draft import CrewFault, Engine, PapersChecked, Purpose, SyncOutcome
-from bot.record.fact import Fact, ReplyWithheld
+from bot.record.fact import Fact
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.leaving import ThreadLeft
 from bot.record.link import Provenance
@@ -116,7 +116,7 @@ def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> De
     ended = Decision((DraftEnded(name, Ending.STALE),))
     if known.is_update and known.engine is not Engine.PERSON:
         return ended
-    return ended + _replying(item, DraftSettled(item, name, Ending.STALE, known.purpose), situation)
+    return ended + replying(item, DraftSettled(item, name, Ending.STALE, known.purpose), situation)
 
 
 def _noted(seen: MastersSeen, situation: Situation) -> Decision:
@@ -140,7 +140,7 @@ def _unwritten(report: CrewReported, known: Draft, situation: Situation) -> Deci
     ended = Decision((DraftEnded(name, Ending.EMPTY if empty else Ending.FAILED),))
     failed = DraftFailed(name, fault=report.fault, purpose=known.purpose)
     message = DraftSettled(item, name, Ending.EMPTY, known.purpose) if empty else failed
-    return ended if known.is_update else ended + _replying(item, message, situation)
+    return ended if known.is_update else ended + replying(item, message, situation)
 
 
 def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decision:
@@ -167,7 +167,7 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
         if by is None:
             return _kept_no_more(known.by, item, situation)
         return Decision((drafted, DraftApproved(name, report.body, by, situation.now)))
-    return Decision((drafted,)) + _replying(item, DraftProposed(name), situation)
+    return Decision((drafted,)) + replying(item, DraftProposed(name), situation)
 
 
 def _closed(item: IssueId, situation: Situation) -> Decision:
@@ -187,14 +187,14 @@ def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
     if read.body is None:
         ended = Decision((DraftEnded(name, Ending.EMPTY),))
         quiet = known.unasked and not read.unheard
-        return ended if quiet else ended + _replying(item, NoFindings(read.unheard), situation)
+        return ended if quiet else ended + replying(item, NoFindings(read.unheard), situation)
     facts = (
         NotesQuoted(name, read.quotes, read.extends),
         Drafted(name, Engine.TEMPLATE, read.body),
     )
     if silent_until(item, situation.known) > situation.now:
         return Decision((*facts, DraftEnded(name, Ending.STALE)))  # its sessions wait again
-    return Decision(facts) + _replying(item, DraftProposed(name), situation)
+    return Decision(facts) + replying(item, DraftProposed(name), situation)
 
 
 def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decision:
@@ -202,11 +202,11 @@ def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decis
     name, item = report.draft, report.item
     if report.body is None or report.outcome is not SyncOutcome.PROPOSED:
         ended, message = Decision((DraftEnded(name, Ending.EMPTY),)), NoBibliography(report.outcome)
-        return ended if known.by.by == OPERATOR else ended + _replying(item, message, situation)
+        return ended if known.by.by == OPERATOR else ended + replying(item, message, situation)
     others = (one for one in open_at(item, situation.known, known.purpose) if one != name)
     replaced = (DraftEnded(one, Ending.REPLACED, known.by) for one in others)
     drafted = Drafted(name, Engine.TEMPLATE, report.body, (Cited(item, report.stamp),))
-    return Decision((*replaced, drafted)) + _replying(item, DraftProposed(name), situation)
+    return Decision((*replaced, drafted)) + replying(item, DraftProposed(name), situation)
 
 
 def _judged(judged: DraftJudged, situation: Situation) -> Decision:
@@ -219,13 +219,13 @@ def _judged(judged: DraftJudged, situation: Situation) -> Decision:
         return Decision((DraftEnded(judged.draft, Ending.REJECTED, by),)) + _seen(judged, situation)
     outcome = handlers.verdict(judged.draft, by, judged.at, situation)
     if isinstance(outcome, Message):
-        return _replying(judged.item, outcome, situation)
+        return replying(judged.item, outcome, situation)
     facts, ending = outcome
     if ending is None:
         return Decision(facts) + _seen(judged, situation)
     purpose = OPEN.of(situation.known)[judged.draft].purpose
     message = DraftSettled(judged.item, judged.draft, ending, purpose)
-    return Decision(facts) + _replying(judged.item, message, situation)
+    return Decision(facts) + replying(judged.item, message, situation)
 
 
 def _seen(judged: DraftJudged, situation: Situation) -> Decision:
@@ -244,7 +244,7 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     proposals = situation.observed.details.every(ProposalSeen)
     flaws = [one.flaw for one in proposals if one.draft == name and one.flaw]
     if flaws:
-        return _replying(item, MistakeNoted(flaws[0], suggestion=name), situation)
+        return replying(item, MistakeNoted(flaws[0], suggestion=name), situation)
     if redraft is None:
         return NOTHING
     cites = OPEN.of(situation.known)[name].cites
@@ -267,7 +267,7 @@ def _due(item: IssueId, situation: Situation) -> Decision:
         return NOTHING
     if is_theirs(item, purpose, situation.known):
         message = AutoUpdateEnded(item, edited=True)
-        return Decision((AutoUpdateStopped(item, purpose),)) + _replying(item, message, situation)
+        return Decision((AutoUpdateStopped(item, purpose),)) + replying(item, message, situation)
     by = _keeper(section.auto, item, situation)
     if by is None:
         return _kept_no_more(section.auto, item, situation)
@@ -285,12 +285,4 @@ def _keeper(giver: Provenance, item: IssueId, situation: Situation) -> Provenanc
 
 def _kept_no_more(giver: Provenance, item: IssueId, situation: Situation) -> Decision:
     stopped = AutoUpdateStopped(item, Purpose.LINK_THEORY)
-    return Decision((stopped,)) + _replying(item, AutoUpdateEnded(item, giver.login), situation)
-
-
-def _replying(item: IssueId, message: Message, situation: Situation) -> Decision:
-    """Write ``message`` in the thread, unless it is muted; if the limit of replies is reached, later."""
-    if silent_until(item, situation.known) > situation.now:
-        return Decision((ReplyWithheld(item, muted=True),))
-    late = () if reply_limit.has_room(item, situation) else reply_limit.notice(item, situation)
-    return Decision((), (*late, Reply(item, (message,))))
+    return Decision((stopped,)) + replying(item, AutoUpdateEnded(item, giver.login), situation)

@@ -9,6 +9,7 @@ from bot.record.draft import CrewFault, Engine, Purpose, Spent
 from bot.record.link import Provenance
 from bot.record.session import SessionId
 from bot.record.text import Span
+from bot.state.feature_tables.approvals import Edit
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, TextId
@@ -22,7 +23,8 @@ class Draft:
     ``cites``: those of them that ``body`` depends on. ``comment``: the proposal, posted at ``shown_at``; a person
     edited it at ``edited_at``, GitHub's time. ``fault``: why no crew wrote it. ``comment`` implies ``body``. ``quotes``
     and ``extends`` as in ``NotesRead``. ``sessions``: the sessions that waited for it. ``news``: the changes of linked
-    master issues that it reports. ``proposed``: the entry that first gave it a body.
+    master issues that it reports. ``proposed``: the entry that first gave it a body. ``edits``: the last of each
+    person.
     """
 
     item: IssueId
@@ -49,6 +51,7 @@ class Draft:
     news: tuple[Mark, ...] = ()
     domain: Span | str = ""
     proposed: Index = Index(0)
+    edits: tuple[Edit, ...] = ()
 
     @property
     def is_update(self) -> bool:

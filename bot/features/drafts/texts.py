@@ -55,6 +55,9 @@ def _proposed(message: DraftProposed, audience: Audience) -> str:
     )
     # The provider's or model's own words about a fault are for the operator only.
     fault = draft.fault and say.template_used(why=say.why_failed(fault=draft.fault.value))
+    if draft.purpose is Purpose.SPLIT:  # its own text says what made it
+        fault = None
+        judge = say.judge_split(draft=name, name=audience.name(draft.item))
     if draft.is_update:
         judge = Markdown(f"{say.why_update()} {judge}")
     return (

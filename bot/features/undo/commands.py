@@ -91,7 +91,7 @@ ROWS = (
         slots=(Slot.WHAT, Slot.TARGET, Slot.SOURCE),
         build=lambda filled: Undo(filled.what, filled.target, filled.source),
         words=lambda command: (command.what, *item(command.target), *source_from(command.source)),
-        usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|lines|sub-issue"
+        usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|lines|split|sub-issue"
         "|dependency|adopt] [<item>] [from <item>]",
         has_more=True,
         examples=("/ecos undo", "/ecos undo label", "/ecos undo link FLUENCE#20"),

@@ -68,7 +68,7 @@ def _done(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Fi
         case "assign", who if not receipt.already:
             if (deed.place, who) not in evidence.journal.assigned:
                 findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
-        case "file-issue", _ if deed.id not in evidence.journal.filed.values():
+        case "file-issue" | "file-part", _ if deed.id not in evidence.journal.filed.values():
             findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
         case _:
             pass
@@ -182,7 +182,9 @@ def _work(evidence: Evidence, findings: Findings) -> None:
             findings.too_many(1, f"nobody decided to open {evidence.spell(place)}")
     twins = journal.filed.keys() - first.values()
     for place in sorted(journal.closed - twins):
-        if ("close", place, "") not in decided:
+        filing = deeds.get(journal.filed.get(place, ""))
+        undone = filing is not None and ("close-part", filing.place, filing.what) in decided
+        if ("close", place, "") not in decided and not undone:
             findings.too_many(1, f"nobody decided to close {evidence.spell(place)}")
     for place, login in sorted(journal.assigned):
         if ("assign", place, login) not in decided:

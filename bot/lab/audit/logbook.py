@@ -96,7 +96,9 @@ class Logbook:
         """The receipt of a discovered issue links it to the one where it was found."""
         deed = self.deeds.get(done["action"])
         for detail in done.get("details", ()):
-            if deed is not None and detail["kind"] == "issue-filed" and not self._placed(deed):
+            if deed is None or deed.kind != "file-issue":
+                continue
+            if detail["kind"] == "issue-filed" and not self._placed(deed):
                 found_at = {"repo": deed.place[0], "number": deed.place[1]}
                 new = found_at | {"number": detail["data"]["number"]}
                 link = {"source": new, "relation": "relates", "target": found_at}
@@ -129,7 +131,7 @@ def _deeds(cause: str, actions: list[Mapping[str, Json]]) -> Iterator[LoggedActi
         data = action["data"]
         name = sha256(f"{cause}/{ordinal}".encode()).hexdigest()[:20]
         link = data.get("link")
-        named = data.get("reaction") or data.get("aspect") or data.get("login")
+        named = data.get("reaction") or data.get("aspect") or data.get("login") or data.get("key")
         what = named or (_describe(link) if link else "")
         place = place_of(link["source"] if link else data["item"])
         yield LoggedAction(name, cause, str(action["kind"]), place, data.get("comment"), what)

@@ -5,9 +5,12 @@ command, such as a draft, has no reaction, so it waits until the limit allows it
 that the limit is reached.
 """
 
+from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
-from bot.record.message import LimitReached
+from bot.record.fact import ReplyWithheld
+from bot.record.message import LimitReached, Message
+from bot.state.feature_tables.silence import silent_until
 from bot.state.fold.outbox import BUDGET_WINDOW, recent_replies
 from bot.state.model import State
 from bot.state.pending import is_recent
@@ -36,3 +39,11 @@ def room_at(reply: Reply, state: State, now: Instant) -> Instant:
     if not any(message.waits for message in reply.messages) or len(recent) <= REPLY_BUDGET:
         return Instant(0)
     return Instant(recent[-REPLY_BUDGET - 1] + BUDGET_WINDOW)
+
+
+def replying(item: IssueId, message: Message, situation: Situation) -> Decision:
+    """Write ``message`` in the thread, unless it is muted; if the limit of replies is reached, later."""
+    if silent_until(item, situation.known) > situation.now:
+        return Decision((ReplyWithheld(item, muted=True),))
+    late = () if has_room(item, situation) else notice(item, situation)
+    return Decision((), (*late, Reply(item, (message,))))

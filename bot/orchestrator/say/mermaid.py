@@ -4,7 +4,7 @@ Pure and bounded. Titles are untrusted: nothing in them may become a node, an ed
 https://mermaid.js.org/syntax/flowchart.html
 """
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 
 from bot.orchestrator.say.audience import Audience, other_end
@@ -67,6 +67,17 @@ def drawing(
         lines.append(f"  {names[link.source]} -->{label} {names[link.target]}")
     dropped = [_DROPPED] if Status.DROPPED in map(audience.work.status, nodes) else []
     return "\n".join(("```mermaid", *lines, _CLASSES, *dropped, "```"))
+
+
+def sketch(labels: Mapping[str, str], arrows: Sequence[tuple[str, str]]) -> str:
+    """A Mermaid block of things that need not be items. ``arrows`` join keys of ``labels``."""
+    names = {key: f"n{nth}" for nth, key in enumerate(islice(labels, NODES))}
+    lines = [
+        f'  {name}["{_plain(shortened(labels[key], 2 * TITLE))}"]' for key, name in names.items()
+    ]
+    inside = ((names[one], names[other]) for one, other in arrows if {one, other} <= names.keys())
+    lines += (f"  {one} --> {other}" for one, other in islice(inside, EDGES))
+    return "\n".join(("```mermaid", "flowchart LR", *lines, "```"))
 
 
 def edges(nodes: Iterable[IssueId], audience: Audience) -> Iterator[Link]:

@@ -1,6 +1,7 @@
 """Who edited an item's texts, and who approved them for agents. ``features/approvals`` writes these tables."""
 
 from bot.frozen import dataclass
+from bot.record.kind import Fact, kind
 from bot.record.observed import STAND_IN
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import bot_works_in
@@ -34,6 +35,12 @@ class Approval:
     by: Actor
     at: Instant
     label: str | None = None
+
+
+@kind("text-approved")
+class TextApproved(Fact):
+    item: IssueId
+    approval: Approval
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +94,7 @@ def bot_editors(item: IssueId, comment: Instant, state: State) -> list[Actor]:
 
 
 def is_agent(account: Actor, repo: RepoId, state: State) -> bool:
-    """Whether ``account`` is a registered bot, or ecos, which files issues only for agents."""
+    """Whether ``account`` is a registered bot, or ecos, which files what agents and models wrote."""
     own = account.id in (STAND_IN, state.app and state.app.user)
     return own or bot_works_in(account, repo, state)
 

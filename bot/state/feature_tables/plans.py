@@ -27,6 +27,31 @@ def _moved(known: Entries, item: IssueId, to: IssueId) -> Entries:
 
 
 ENTRIES = FeatureTable("entries", IssueId, Entries, moved=_moved)
+
+
+@dataclass(frozen=True, slots=True)
+class ServedLine:
+    """``item`` was filed for the entry at ``start``. While it is being filed, it has only its ``key`` in the split."""
+
+    start: int
+    key: str = ""
+    item: IssueId | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Served:
+    """The entries of the description ``text`` for which a split filed issues."""
+
+    text: TextId
+    lines: tuple[ServedLine, ...]
+
+
+def _served_moved(known: Served, item: IssueId, to: IssueId) -> Served:
+    lines = tuple(replace(one, item=to) if one.item == item else one for one in known.lines)
+    return known if lines == known.lines else Served(known.text, lines)
+
+
+SERVED = FeatureTable("served", IssueId, Served, moved=_served_moved)
 TRACKED = FeatureTable("tracked", IssueId, bool, whole=True, carried=unless_newer)
 """The master issues that were made by ``/ecos track``, not by a file."""
 DIGESTS = FeatureTable("digests", IssueId, Instant, carried=unless_newer)

@@ -7,9 +7,10 @@ from hashlib import sha256
 from bot.api.caller import Caller
 from bot.api.calls import CLAIM_OVER, POLL, Calls
 from bot.errors import Outage, UserMistake
-from bot.features.claims.filing import UNPLACED, IssueFiled
+from bot.features.claims.filing import UNPLACED
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
+from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import BRIEFLY
 from bot.orchestrator.runtime.recovery import received
 from bot.record import codec

@@ -5,13 +5,16 @@ one stopped, and nothing is generated twice. The cost of each model call is book
 replaces its bookings by the real cost; if the crew fails or dies, they stay.
 """
 
-from collections.abc import Awaitable
+import dataclasses
+from collections.abc import Awaitable, Callable
 
 from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.findings import findings
 from bot.crews.port import Finished, Job, Reservation, Step
+from bot.crews.proposal import Question
 from bot.crews.settings import UNBOUNDED
+from bot.features.drafts.facts import Cited
 from bot.features.drafts.inbounds import BRIEF, CrewReported, CrewStepped, MastersSeen
 from bot.features.drafts.lines.proposal import proposal
 from bot.features.drafts.stamps import rests_on, stamped
@@ -171,17 +174,25 @@ class DraftRunner(DraftWriter):
         made = brief(item, draft.purpose, audience, app, subjects) if app is not None else None
         if made is None:
             raise NoDraft(CrewFault.NO_PLAN)
-        text = self._text(strict_json.brief_text(made), item, CREW)
         items = (
             (item, *(one.item for one in made.work)) if report else rests_on(item, context.state)
         )
-        step = CrewStepped(name, item, BRIEF, text.id, stands=stamped(items, item, context.state))
-        cause = f"crew:{name}:{BRIEF}"
-        await context.propose(Received(step), cause, (text,))
-        await context.decided(cause)
+        stands = stamped(items, item, context.state)
+        await self._log(name, item, BRIEF, strict_json.brief_text(made), stands)
 
-    async def _found(self, name: DraftId) -> Finished:
-        """Run a crew from the steps that the log contains."""
+    async def _log(
+        self, name: DraftId, item: IssueId, step: str, words: str, stands: tuple[Cited, ...]
+    ) -> None:
+        """Log a step that ecos takes itself."""
+        text, cause = self._text(words, item, CREW), f"crew:{name}:{step}"
+        taken = CrewStepped(name, item, step, text.id, stands=stands)
+        await self._context.propose(Received(taken), cause, (text,))
+        await self._context.decided(cause)
+
+    async def _found(
+        self, name: DraftId, ask: Callable[[Question], Awaitable[str]] | None = None
+    ) -> Finished:
+        """Run a crew from the steps that the log contains. ``ask`` answers its tools."""
         draft, made = self._briefed(name)
         if draft.purpose in (Purpose.LINES, *REPORTS) and not (made.theory and made.work):
             return Finished((), Engine.TEMPLATE)
@@ -203,6 +214,7 @@ class DraftRunner(DraftWriter):
 
         reservation = Reservation(lambda: self._reserved.pop(name, None), lambda: self._renew(name))
         job = Job(name, made, done, allowance, draft.anew or draft.unasked, reservation, book)
+        job = dataclasses.replace(job, ask=ask) if ask else job
         finished = await self._context.crews.run(job, stepped)
         for step in steps:
             await step

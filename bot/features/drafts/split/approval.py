@@ -1,0 +1,162 @@
+"""Reads the approved version of a proposal, verifies it again, and decides whether its issues are filed."""
+
+from collections.abc import Iterator, Mapping
+
+from bot.crews.brief import Brief
+from bot.crews.proposal import Proposal, ProposedIssue
+from bot.features.drafts.facts import DraftApproved
+from bot.features.drafts.inbounds import DraftJudged
+from bot.features.drafts.needs import approved_in
+from bot.features.drafts.split import comment
+from bot.features.drafts.split.facts import SPLITS, Part, SplitApproved
+from bot.features.drafts.split.texts import Mistake, SplitRefused
+from bot.features.drafts.split.verify import verify
+from bot.features.drafts.stamps import stamp
+from bot.features.drafts.table import OPEN, Draft
+from bot.github import reader
+from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.situation import Situation, TextRequest
+from bot.orchestrator.say.audience import Audience
+from bot.record.detail import Detail
+from bot.record.draft import Purpose
+from bot.record.kind import Fact, kind
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.state.feature_tables.plans import ENTRIES
+from bot.state.model import State
+from bot.text.markdown.blocks import line_at
+from bot.text.relations import grammar
+from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
+
+NAMED = 20
+"""Mistakes in one reply."""
+
+
+@kind("split-read")
+class SplitRead(Detail):
+    """What the version ``body`` of a proposal asks for. ``writable``: its repositories in which ``by`` may write."""
+
+    draft: DraftId
+    body: TextId
+    parts: tuple[Part, ...]
+    mistakes: tuple[Mistake, ...]
+    by: UserId
+    writable: tuple[RepoId, ...]
+
+
+def is_stale(draft: Draft, state: State) -> bool:
+    """Only the plan's own text counts. All else is verified at the approval."""
+    own = (one for one in draft.cites if one.item == draft.item)
+    return any(stamp(one.item, draft.item, state) != one.stamp for one in own)
+
+
+def latest(item: IssueId, state: State) -> DraftId | None:
+    split = SPLITS.of(state).get(item)
+    return split.draft if split else None
+
+
+def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
+    name, by = approved.draft, approved.provenance
+    draft, reads = OPEN.of(situation.known)[name], situation.observed.details.every(SplitRead)
+    meant = (one for one in reads if (one.draft, one.body, one.by) == (name, approved.body, by.by))
+    if (found := next(meant, None)) is None:
+        return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=name)
+    forbidden = (one.key for one in found.parts if one.repo not in found.writable)
+    mistakes = [*found.mistakes, *(Mistake(key, "forbidden") for key in forbidden)]
+    if not (found.parts or mistakes):
+        mistakes.append(Mistake("", "nothing"))
+    if by.by != OPERATOR and any(one.voids(by.by, approved.at) for one in draft.edits):
+        mistakes.append(Mistake("", "just-edited"))
+    if (last := SPLITS.of(situation.known).get(draft.item)) is not None and last.underway:
+        mistakes.append(Mistake("", "underway"))
+    if mistakes:
+        return SplitRefused(name, tuple(mistakes[:NAMED]))
+    return (SplitApproved(draft.item, name, approved.body, by, found.parts),)
+
+
+async def _ask(asked: Asked, asking: Asking) -> Answers:
+    found: list[Detail] = []
+    for name in approved_in(asked):
+        draft = OPEN.of(asked.state).get(name)
+        if draft is None or draft.purpose is not Purpose.SPLIT or draft.body is None:
+            continue
+        plan, entries = asked.state.items[draft.item], ENTRIES.of(asked.state).get(draft.item)
+        texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
+        words = (await asking.look(TextRequest(tuple(texts), (), grammar()))).contents
+        if draft.body in words:
+            parts, mistakes = _parts(words[draft.body], draft.item, asked.state, words)
+            by, writable = await _writable(sorted({one.repo for one in parts}), asked, asking)
+            found.append(SplitRead(name, draft.body, parts, mistakes[:NAMED], by, writable))
+    return tuple(found), ()
+
+
+def _parts(
+    text: str, plan: IssueId, state: State, words: Mapping[TextId, str]
+) -> tuple[tuple[Part, ...], tuple[Mistake, ...]]:
+    read, known, where = (
+        comment.read(text),
+        state.items[plan],
+        state.repositories[plan.repo].snapshot,
+    )
+    audience = Audience(state, words.get, "", where)
+    title, body = (words.get(one, "") if one else "" for one in (known.title, known.body))
+    about = plan, "", title, where.visibility, audience.language
+    brief = Brief(Purpose.SPLIT, *about, (), (), text=body)
+    verified = verify(Proposal(tuple(_proposed(read)), ()), brief, audience, by_model=False)
+    starts, written = _starts(plan, state, words), {one.key: one for one in read.issues}
+    mistakes = (
+        *(Mistake(key, "unreadable") for key in read.unreadable),
+        *(Mistake(one.key, one.flaw.value, one.item) for one in verified.problems),
+        *(Mistake(one.key, "lines") for one in read.issues if not starts.keys() >= {*one.lines}),
+    )
+    parts = tuple(
+        Part(
+            one.issue.key,
+            one.repo,
+            one.after,
+            one.waits_for,
+            tuple(sorted(read.unticked.intersection(written[one.issue.key].needs))),
+            tuple(sorted({starts[n] for n in written[one.issue.key].lines if n in starts})),
+        )
+        for one in verified.issues
+    )
+    return parts, mistakes
+
+
+def _proposed(read: comment.Read) -> Iterator[ProposedIssue]:
+    absent = {*read.unticked, *read.unreadable}
+    for one in read.issues:
+        needs = tuple(name for name in one.needs if name not in absent)
+        yield ProposedIssue(one.key, one.repository, one.title, one.body, one.skills, needs, "", ())
+
+
+def _starts(plan: IssueId, state: State, words: Mapping[TextId, str]) -> dict[str, int]:
+    """The starts of the plan's entries, by the number of their line."""
+    if (known := ENTRIES.of(state).get(plan)) is None:
+        return {}
+    source = words.get(known.text, "")
+    return {str(line_at(source, one.start) + 1): one.start for one in known.entries}
+
+
+async def _writable(
+    repos: list[RepoId], asked: Asked, asking: Asking
+) -> tuple[UserId, tuple[RepoId, ...]]:
+    """The approver, and those of ``repos`` in which they may write."""
+    inbound, source = asked.inbound, source_of(asked.inbound)
+    by = inbound.by if isinstance(inbound, DraftJudged) else source.sender if source else None
+    if by is None:
+        return OPERATOR, tuple(repos)
+    homes = (asked.state.repositories[one] for one in repos)
+    calls = {
+        home.snapshot.id: reader.permission_call(home.installation, home.snapshot.name, by.login)
+        for home in homes
+        if home.installation is not None
+    }
+    outcomes = await ask(asking, tuple(calls.values()), asked.own)
+    rights = (reader.read_permission(one, by.id, or_unknown=True) for one in outcomes)
+    pairs = zip(calls, rights, strict=True)
+    return by.id, tuple(repo for repo, right in pairs if right.covers(Permission.WRITE))
+
+
+NEEDS = Needs(lambda *_: (), ask=_ask)

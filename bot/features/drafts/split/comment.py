@@ -1,0 +1,127 @@
+"""The text of a proposal: how it is written, and how it is read again after people have edited it. Pure.
+
+A line of the checklist has an issue's title, and a block of code under its key has the rest. So a model's words are
+code, in which nothing is markup, a mention or a reference, and they are read back exactly.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+
+from bot.frozen import dataclass
+from bot.text.escape import code, fenced
+from bot.text.markdown.blocks import with_plain_ends
+from bot.text.templates import Macros
+from bot.vocabulary import Language
+
+_BOX = re.compile(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
+_ROW = re.compile(r"(N[1-9][0-9]?):?\s+(.+)")
+_CODE = re.compile(r"(`+)(.+)\1")
+_HEADING = re.compile(r"#{1,6}\s+(.*)")
+_KEY = re.compile(r"N[1-9][0-9]?\b")
+_FENCE = re.compile(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
+_FIELDS = {
+    Language.ENGLISH: ("repository", "skills", "needs", "lines"),
+    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes"),
+}
+_PLACES = {name: place for names in _FIELDS.values() for place, name in enumerate(names)}
+
+
+@dataclass(frozen=True, slots=True)
+class Written:
+    """An issue as the proposal shows it. ``lines``: numbers of lines in the plan's description."""
+
+    key: str
+    title: str
+    repository: str
+    skills: tuple[str, ...]
+    needs: tuple[str, ...]
+    lines: tuple[str, ...]
+    body: str
+
+
+@dataclass(frozen=True, slots=True)
+class Read:
+    """``unticked``: the keys of the issues that are not wanted, also those whose line was deleted.
+
+    ``unreadable``: the keys of wanted issues that cannot be read; empty for a ticked line without a key.
+    """
+
+    issues: tuple[Written, ...]
+    unticked: frozenset[str]
+    unreadable: tuple[str, ...]
+
+
+def row(issue: Written, *, ticked: bool) -> str:
+    return f"- [{'x' if ticked else ' '}] {issue.key} {code(issue.title)}"
+
+
+def block(issue: Written, remarks: Sequence[str], language: Language) -> str:
+    values = (issue.repository, *map(", ".join, (issue.skills, issue.needs, issue.lines)))
+    fields = (f"{name}: {one}".strip() for name, one in zip(_FIELDS[language], values, strict=True))
+    content = "\n".join((*fields, "", with_plain_ends(issue.body))).strip()
+    return "\n\n".join((f"### {issue.key}", *remarks, fenced(content)))
+
+
+def how_to_edit(say: Macros, language: Language) -> str:
+    _, _, needs, lines = _FIELDS[language]
+    return say.how_to_edit(needs=needs, lines=lines)
+
+
+def read(text: str) -> Read:
+    titles, blocks = dict[str, list[str]](), dict[str, list[list[str]]]()
+    unticked, unreadable, under = set[str](), list[str](), ""
+    for piece in _pieces(text):
+        if isinstance(piece, list):
+            blocks.setdefault(under, []).append(piece)
+        elif heading := _HEADING.match(piece):
+            under = key[0] if (key := _KEY.match(heading[1])) else ""
+        elif box := _BOX.match(piece):
+            found = _ROW.fullmatch(box[2].strip())
+            if box[1] == " ":
+                unticked.add(found[1] if found else "")
+            elif found:
+                titles.setdefault(found[1], []).append(found[2])
+            else:
+                unreadable.append("")
+    issues = {key: _issue(key, its, blocks.get(key, [])) for key, its in titles.items()}
+    unreadable += (key for key, issue in issues.items() if issue is None)
+    unwanted = frozenset({*unticked, *blocks} - {"", *titles})
+    return Read(tuple(filter(None, issues.values())), unwanted, tuple(dict.fromkeys(unreadable)))
+
+
+def _pieces(text: str) -> Iterator[str | list[str]]:
+    """The lines outside of code, and each block of code as its lines."""
+    lines = iter(with_plain_ends(text).split("\n"))
+    for line in lines:
+        if (fence := _FENCE.match(line)) is None:
+            yield line
+            continue
+        closing, inside = re.compile(rf" {{0,3}}{fence[1]}+[ \t]*"), list[str]()
+        for one in lines:
+            if closing.fullmatch(one):
+                break
+            inside.append(one)
+        yield inside
+
+
+def _issue(key: str, titles: list[str], blocks: list[list[str]]) -> Written | None:
+    """``None`` unless it has one line and one block. A fence inside the body makes two blocks."""
+    if len(titles) != 1 or len(blocks) != 1:
+        return None
+    head, body = _cut(blocks[0])
+    fields: dict[int, tuple[str, ...]] = {}
+    for line in head:
+        name, colon, value = line.partition(":")
+        place = _PLACES.get(name.strip().casefold())
+        if not colon or place is None or place in fields:
+            return None
+        fields[place] = tuple(filter(None, map(str.strip, value.split(","))))
+    repository, skills, needs, lines = (fields.get(place, ()) for place in range(4))
+    title = quoted[2] if (quoted := _CODE.fullmatch(titles[0])) else titles[0]
+    return Written(key, " ".join(title.split()), ", ".join(repository), skills, needs, lines, body)
+
+
+def _cut(lines: list[str]) -> tuple[list[str], str]:
+    """The lines before the first empty one, and the text after it."""
+    gap = next((place for place, line in enumerate(lines) if not line.strip()), len(lines))
+    return lines[:gap], "\n".join(lines[gap:]).strip()

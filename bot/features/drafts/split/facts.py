@@ -1,0 +1,169 @@
+"""The last approved split of each plan, and the facts that change it."""
+
+from collections.abc import Callable
+
+from bot.frozen import dataclass, replace
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.record.kind import Fact, kind
+from bot.record.link import Provenance
+from bot.state.feature_tables.plans import ENTRIES, SERVED, Served, ServedLine
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId, TextId
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """An approved issue; its words are in the proposal, under ``key``. ``item``: what it became on GitHub.
+
+    It depends on the parts ``after`` and on ``waits_for``, and no longer on the ``unticked`` ones. ``lines``: the
+    starts of the plan's entries that it is for.
+    """
+
+    key: str
+    repo: RepoId
+    after: tuple[str, ...] = ()
+    waits_for: tuple[IssueId, ...] = ()
+    unticked: tuple[str, ...] = ()
+    lines: tuple[int, ...] = ()
+    item: IssueId | None = None
+    linked: bool = False
+    closed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Split:
+    """``by`` approved the proposal ``body``. ``at``: when its last issue was linked, or else when it was approved.
+
+    ``underway``: its issues are being filed, or closed if it is ``undone``.
+    """
+
+    draft: DraftId
+    body: TextId
+    by: Provenance
+    at: Instant
+    parts: tuple[Part, ...]
+    undone: Provenance | None = None
+    underway: bool = True
+
+    def part(self, key: str) -> Part:
+        return next(one for one in self.parts if one.key == key)
+
+
+def _moved(split: Split, item: IssueId, to: IssueId) -> Split:
+    if all(one.item != item for one in split.parts):
+        return split
+    parts = tuple(replace(one, item=to) if one.item == item else one for one in split.parts)
+    return replace(split, parts=parts)
+
+
+SPLITS = FeatureTable("splits", IssueId, Split, moved=_moved)
+
+
+@kind("split-approved")
+class SplitApproved(Fact):
+    """``parts``: each after those that it depends on."""
+
+    item: IssueId
+    draft: DraftId
+    body: TextId
+    provenance: Provenance
+    parts: tuple[Part, ...]
+
+
+@kind("part-linked")
+class PartLinked(Fact):
+    """The part ``key`` of the split of ``item`` was filed as ``new``, and has its links."""
+
+    item: IssueId
+    key: str
+    new: IssueId
+
+
+@kind("split-undone")
+class SplitUndone(Fact):
+    item: IssueId
+    provenance: Provenance
+
+
+@kind("split-ended")
+class SplitEnded(Fact):
+    """No write of the split of ``item`` is pending any more."""
+
+    item: IssueId
+
+
+def change(
+    branch: State, plan: IssueId, key: str, how: Callable[[Part], Part], index: Index
+) -> None:
+    if (split := SPLITS.of(branch).get(plan)) is not None:
+        parts = tuple(how(one) if one.key == key else one for one in split.parts)
+        SPLITS.put(branch, plan, replace(split, parts=parts), index)
+
+
+def _approve(branch: State, fact: SplitApproved, index: Index, now: Instant) -> None:
+    """The lines are noted before their issues exist, so that they follow edits of the plan from now on."""
+    split = Split(fact.draft, fact.body, fact.provenance, now, fact.parts)
+    SPLITS.put(branch, fact.item, split, index)
+    entries, before = ENTRIES.of(branch).get(fact.item), SERVED.of(branch).get(fact.item)
+    new = [ServedLine(start, one.key) for one in fact.parts for start in one.lines]
+    if entries is not None and new:
+        earlier = before.lines if before and before.text == entries.text else ()
+        lines = (*(one for one in earlier if one.item), *new)
+        SERVED.put(branch, fact.item, Served(entries.text, lines), index)
+
+
+def _link(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
+    if (split := SPLITS.of(branch).get(fact.item)) is not None:
+        SPLITS.put(branch, fact.item, replace(split, at=now), index)
+    change(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
+    if (served := SERVED.of(branch).get(fact.item)) is not None:
+        lines = tuple(
+            ServedLine(one.start, item=fact.new) if one.key == fact.key else one
+            for one in served.lines
+        )
+        SERVED.put(branch, fact.item, replace(served, lines=lines), index)
+
+
+def _undo(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
+    if (split := SPLITS.of(branch).get(fact.item)) is not None:
+        SPLITS.put(branch, fact.item, replace(split, undone=fact.provenance, underway=True), index)
+
+
+def _end(branch: State, fact: SplitEnded, index: Index, now: Instant) -> None:
+    if (split := SPLITS.of(branch).get(fact.item)) is not None:
+        SPLITS.put(branch, fact.item, replace(split, underway=False), index)
+    if (served := SERVED.of(branch).get(fact.item)) is not None:
+        filed = tuple(one for one in served.lines if one.item)
+        SERVED.put(branch, fact.item, replace(served, lines=filed), index)
+
+
+def _approved(fact: SplitApproved, log: LogText) -> str:
+    parts = ", ".join(f"{one.key} in {log.repository(one.repo)}" for one in fact.parts)
+    return f"draft {fact.draft} splits {log.item(fact.item)} into {parts}"
+
+
+FOLDS = (
+    Fold(SplitApproved, _approve),
+    Fold(PartLinked, _link),
+    Fold(SplitUndone, _undo),
+    Fold(SplitEnded, _end),
+)
+SENTENCES = (
+    LogDescription(SplitApproved, _approved),
+    LogDescription(
+        PartLinked,
+        lambda fact, log: (
+            f"{fact.key} of the split of {log.item(fact.item)} is {log.item(fact.new)}"
+        ),
+    ),
+    LogDescription(
+        SplitUndone,
+        lambda fact, log: f"{who(fact.provenance)} undid the split of {log.item(fact.item)}",
+    ),
+    LogDescription(
+        SplitEnded,
+        lambda fact, log: f"nothing is left to do for the split of {log.item(fact.item)}",
+    ),
+)

@@ -1,0 +1,64 @@
+"""Runs the crew of a split, from the request to the proposal."""
+
+from functools import partial
+
+from bot.crews import strict_json
+from bot.crews.port import Finished
+from bot.features.drafts.inbounds import BRIEF, CrewReported
+from bot.features.drafts.split import writer
+from bot.features.drafts.split.lookups import Lookups
+from bot.features.drafts.stamps import stamped
+from bot.features.drafts.table import Draft
+from bot.features.drafts.writers.draft_runner import DraftRunner
+from bot.features.drafts.writers.draft_writer import NoDraft
+from bot.record.draft import CrewFault, Engine, Purpose
+from bot.vocabulary import DraftId
+
+
+class CrewRunner(DraftRunner):
+    """Writes splits too. They share the day's budget with the other drafts, so one runner has them all."""
+
+    def _writes(self, purpose: Purpose) -> bool:
+        return purpose is Purpose.SPLIT or super()._writes(purpose)
+
+    async def _draft(self, name: DraftId) -> None:
+        draft = self._open(name)
+        if draft is not None and draft.purpose is Purpose.SPLIT:
+            await self._split(name, draft)
+        else:
+            await super()._draft(name)
+
+    async def _split(self, name: DraftId, draft: Draft) -> None:
+        """The last step notes all items that the crew read or the proposal names, so that erasures reach them."""
+        context, item = self._context, draft.item
+        lookups = Lookups(item, context, self._around)
+        if not draft.steps:
+            plan = stamped((item,), item, context.state)
+            if (first := await lookups.brief(Purpose.SPLIT)) is None:
+                raise NoDraft(CrewFault.EMPTY)
+            stands = (*plan, *stamped((one.item for one in first.work), item, context.state))
+            await self._log(name, item, BRIEF, strict_json.brief_text(first), stands)
+        draft, made = self._briefed(name)
+        finished, verified = Finished((), Engine.TEMPLATE), None
+        if made.text:
+            finished = await self._found(name, partial(lookups.answer, made))
+        if finished.proposal is not None:
+            verified = await lookups.verified(finished.proposal, made)
+        self._briefed(name)  # raises if something was erased or hidden meanwhile
+        split = writer.made(made, finished, verified, self._audience(item))
+        more = {*lookups.shown, *split.cites} - {one.item for one in draft.stands}
+        flaws = (f"{one.key} {one.flaw}" for one in (verified.problems if verified else ()))
+        stands = (*draft.stands, *stamped(more, item, context.state))
+        await self._log(name, item, "verifier", ", ".join(flaws) or "no problems", stands)
+        texts = () if split.text is None else (self._text(split.text, item),)
+        report = CrewReported(
+            name,
+            item,
+            split.engine,
+            report=None,
+            body=texts[0].id if texts else None,
+            cites=(item, *split.cites),
+            trouble=finished.trouble,
+            fault=split.fault or (None if texts else CrewFault.EMPTY),
+        )
+        await self._report(report, texts)

@@ -1,0 +1,118 @@
+"""The messages about splits, and their words."""
+
+from collections.abc import Iterator
+from typing import ClassVar
+
+from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, TITLE_LIMIT
+from bot.features.drafts.split.facts import SPLITS, Part
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.text.templates import Markdown, Texts
+from bot.vocabulary import DraftId, IssueId
+
+TEXTS = Texts(__file__)
+
+
+@dataclass(frozen=True, slots=True)
+class Mistake:
+    """``what``: an entry of the macro ``problem``. ``key``: the issue's, if it has one."""
+
+    key: str
+    what: str
+    item: IssueId | None = None
+
+
+@kind("split-refused")
+class SplitRefused(Message):
+    """The proposal stays open."""
+
+    failed: ClassVar[bool] = True
+
+    draft: DraftId
+    mistakes: tuple[Mistake, ...]
+
+
+@kind("split-not-begun")
+class SplitNotBegun(Message):
+    """``underway``: the last split is still being filed or undone. Otherwise the item is no open issue."""
+
+    failed: ClassVar[bool] = True
+
+    underway: bool
+
+
+@kind("split-undoing")
+class SplitUndoing(Message):
+    draft: DraftId
+
+
+@kind("split-reported")
+class SplitReported(Message):
+    """What became of each part."""
+
+    waits: ClassVar[bool] = True
+
+    draft: DraftId
+    parts: tuple[Part, ...]
+    undone: bool = False
+
+
+def problem(key: str, what: str, item: IssueId | None, audience: Audience) -> Markdown:
+    return TEXTS[audience.language].problem(
+        key=key,
+        what=what,
+        name=audience.name(item) if item else "",
+        most=MOST_ISSUES,
+        title=TITLE_LIMIT,
+        body=BODY_LIMIT,
+    )
+
+
+def _refused(message: SplitRefused, audience: Audience) -> str:
+    rows = [problem(one.key, one.what, one.item, audience) for one in message.mistakes]
+    return TEXTS[audience.language].refused(draft=message.draft, rows=rows)
+
+
+def _reported(message: SplitReported, audience: Audience) -> str:
+    say, filed = TEXTS[audience.language], {one.key for one in message.parts if one.item}
+    rows: list[Markdown] = []
+    for part in message.parts:
+        name = audience.name(part.item) if part.item else ""
+        if message.undone:
+            rows += [say.undone_part(name=name, closed=part.closed)] if name else []
+        elif name:
+            rows.append(say.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked)))
+        else:
+            rows.append(say.unfiled_part(key=part.key, waits=not filed.issuperset(part.after)))
+    return say.reported(draft=message.draft, rows=rows, undone=message.undone, any=bool(filed))
+
+
+def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
+    """The last split of ``item``, and the split that it comes from."""
+    say, splits = TEXTS[audience.language], SPLITS.of(audience.state)
+    if (split := splits.get(item)) is not None:
+        yield say.was_split(
+            draft=split.draft,
+            login=split.by.login,
+            undone=split.undone.login if split.undone else "",
+        )
+    for plan in sorted(one for one in audience.work.parents(item) if one in splits):
+        if any(part.item == item for part in splits[plan].parts):
+            split = splits[plan]
+            yield say.from_split(name=audience.name(plan), draft=split.draft, login=split.by.login)
+
+
+WORDINGS = (
+    MessageRenderer(SplitRefused, _refused),
+    MessageRenderer(
+        SplitNotBegun,
+        lambda message, audience: TEXTS[audience.language].not_begun(underway=message.underway),
+    ),
+    MessageRenderer(
+        SplitUndoing,
+        lambda message, audience: TEXTS[audience.language].undoing(draft=message.draft),
+    ),
+    MessageRenderer(SplitReported, _reported),
+)

@@ -1,0 +1,181 @@
+"""Makes the text of a proposal: from a crew's answer, or else with one issue for each open line."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from bot.crews.brief import Brief
+from bot.crews.findings import counts
+from bot.crews.matching import alike
+from bot.crews.port import Finished
+from bot.crews.proposal import MOST_ISSUES, QUOTE_LIMIT, Proposal, ProposedIssue
+from bot.features.drafts.proposal_check import flaw_of, misfit
+from bot.features.drafts.split import comment
+from bot.features.drafts.split.lookups import open_lines
+from bot.features.drafts.split.texts import TEXTS, problem
+from bot.features.drafts.split.verify import Checked, Flaw, Problem, Verified, verify
+from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.orchestrator.say import mermaid
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import cut
+from bot.record.draft import CrewFault, Engine
+from bot.state.feature_tables.plans import ENTRIES
+from bot.text.escape import quoted
+from bot.text.markdown.blocks import line_at
+from bot.text.plain import borrowed
+from bot.text.templates import Markdown
+from bot.vocabulary import FactId, IssueId
+
+LEFT_OUT = 8_000
+"""Code points for the lines that are left out; more are counted."""
+_AROUND = "." * 2_000
+"""Stands for the rest of the comment."""
+
+
+@dataclass(frozen=True, slots=True)
+class Made:
+    """``text`` is ``None`` if there is nothing to propose. ``cites``: the items that it names; number 0 for a
+    repository.
+    """
+
+    text: str | None
+    engine: Engine
+    fault: CrewFault | None
+    cites: tuple[IssueId, ...] = ()
+
+
+def made(brief: Brief, finished: Finished, verified: Verified | None, audience: Audience) -> Made:
+    """``verified``: the crew's proposal, if it made one."""
+    writer, fault = _Writer(brief, audience), finished.fault
+    say = TEXTS[audience.language]
+    if verified is not None:
+        found = writer.text(verified, say.by_model(model=finished.model), {})
+        if found.text is not None or not (verified.problems or verified.issues):
+            return replace(found, engine=Engine.CREW)
+        if not brief.theory and all(one.flaw is Flaw.DUPLICATE for one in verified.problems):
+            return replace(found, engine=Engine.CREW)
+        fault = CrewFault.UNANSWERED
+    if fault is CrewFault.ABSENT and not brief.theory:
+        fault = None
+    why = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
+    signature = say.by_lines(why=why or "", unreadable=not brief.text)
+    return replace(writer.of_lines(signature), fault=fault)
+
+
+class _Writer:
+    def __init__(self, brief: Brief, audience: Audience) -> None:
+        self._brief, self._audience, self._say = brief, audience, TEXTS[audience.language]
+        entries = ENTRIES.of(audience.state).get(brief.target)
+        self._source = (audience.words(entries.text) if entries else None) or ""
+        starts = defaultdict[str, list[int]](list)
+        for line in open_lines(brief.target, audience):
+            starts[line.words].append(line.start)
+        self._words = {one.id: one.words for one in brief.theory}
+        self._starts = {one.id: its.pop(0) for one in brief.theory if (its := starts[one.words])}
+
+    def of_lines(self, signature: Markdown) -> Made:
+        """A line whose words are like those of linked work comes last, and is not ticked."""
+        similar = self._similar()
+        lines = sorted(self._starts, key=similar.__contains__)[:MOST_ISSUES]
+        issues = tuple(self._issue_for(line, f"N{nth}") for nth, line in enumerate(lines, start=1))
+        brief = replace(self._brief, text=self._source)
+        verified = verify(Proposal(issues, ()), brief, self._audience, by_model=False)
+        doubts = {one.key: similar[one.lines[0]] for one in issues if one.lines[0] in similar}
+        return self.text(verified, signature, doubts)
+
+    def _similar(self) -> dict[FactId, IssueId]:
+        """Work that is already some line's is not compared."""
+        taken = {
+            one for entry in self._audience.work.entries(self._brief.target) for one in entry.items
+        }
+        work = tuple(one for one in self._brief.work if counts(one) and one.item not in taken)
+        items = {one.id: one.item for one in work}
+        return {line: items[one] for line, one in alike(replace(self._brief, work=work))}
+
+    def _issue_for(self, line: FactId, key: str) -> ProposedIssue:
+        audience, plan, words = self._audience, self._brief.target, self._words[line]
+        entries = (one for one in audience.work.entries(plan) if one.start == self._starts[line])
+        needs = tuple(str(audience.short(one)) for entry in entries for one in entry.requires)
+        body = str(self._say.line_body(words=_shown(words)))
+        repository = str(audience.repository(plan.repo))
+        return ProposedIssue(key, repository, borrowed(words), body, (), needs, "", (line,))
+
+    def text(self, verified: Verified, signature: Markdown, doubts: Mapping[str, IssueId]) -> Made:
+        """``doubts``: for the key of an issue, existing work that may be the same."""
+        issues, problems = [*verified.issues], [*verified.problems]
+        for one in verified.issues:
+            written = self._written(one, issues)
+            shown = f"{comment.row(written, ticked=True)}\n\n{self._block(one, issues, {})}"
+            if flaw_of(shown) is not None:  # it would make each edit of the proposal invalid
+                issues.remove(one)
+                problems.append(Problem(one.issue.key, Flaw.MARKUP))
+        while issues:
+            parts = (
+                f"## {self._say.title()}\n\n{signature}",
+                *self._issues(issues, doubts),
+                *self._left_out(issues, verified, problems),
+            )
+            if misfit(text := "\n\n".join(parts), _AROUND) is None:
+                repos = (IssueId(one.repo, 0) for one in issues)
+                named = (*doubts.values(), *(one.item for one in problems if one.item))
+                waits = (item for one in issues for item in one.waits_for)
+                return Made(text, Engine.TEMPLATE, None, tuple(sorted({*repos, *named, *waits})))
+            problems.append(Problem(issues.pop().issue.key, Flaw.TOO_MANY))
+        return Made(None, Engine.TEMPLATE, None)
+
+    def _issues(self, issues: Sequence[Checked], doubts: Mapping[str, IssueId]) -> Iterator[str]:
+        audience, written = self._audience, [self._written(one, issues) for one in issues]
+        yield "\n".join(comment.row(one, ticked=one.key not in doubts) for one in written)
+        labels = {one.key: f"{one.key} {one.repository}: {one.title}" for one in written}
+        for item in (item for one in issues for item in one.waits_for):
+            name = str(audience.short(item))
+            labels[name] = f"{name} {audience.title_words(item) or ''}"
+        yield mermaid.sketch(labels, [(one.key, need) for one in written for need in one.needs])
+        yield comment.how_to_edit(self._say, audience.language)
+        yield from (self._block(one, issues, doubts) for one in issues)
+
+    def _block(self, one: Checked, issues: Sequence[Checked], doubts: Mapping[str, IssueId]) -> str:
+        remarks = [self._say.serves(words=_shown(one.issue.quote))] if one.issue.quote else []
+        if (item := doubts.get(one.issue.key)) is not None:
+            remarks.append(self._say.may_exist(name=self._audience.name(item)))
+        return comment.block(self._written(one, issues), remarks, self._audience.language)
+
+    def _written(self, one: Checked, issues: Sequence[Checked]) -> comment.Written:
+        """Without dependencies on issues that are not among ``issues``."""
+        issue, gone = one.issue, {*one.after} - {other.issue.key for other in issues}
+        needs = tuple(name for name in issue.needs if name not in gone)
+        starts = (self._starts[line] for line in issue.lines if line in self._starts)
+        lines = tuple(str(line_at(self._source, start) + 1) for start in starts)
+        return comment.Written(
+            issue.key, issue.title, issue.repository, issue.skills, needs, lines, issue.body
+        )
+
+    def _left_out(
+        self, issues: Sequence[Checked], verified: Verified, problems: Sequence[Problem]
+    ) -> Iterator[str]:
+        say, covered = self._say, {line for one in issues for line in one.issue.lines}
+        reasons = {one.line: one.why for one in verified.left_out if one.why}
+        dropped = (one for one in problems if one.flaw is not Flaw.UNCOVERED)
+        rows = [
+            f"- {say.dropped(why=problem(one.key, one.flaw.value, one.item, self._audience))}"
+            for one in dropped
+        ]
+        lines = [line for line in self._words if line not in covered]
+        for line in lines:
+            why = _shown(reasons[line]) if line in reasons else ""
+            rows.append(f"- {say.line_left_out(words=_shown(self._words[line]), why=why)}")
+        if not rows and not self._brief.omitted:
+            return
+        kept = cut(rows, LEFT_OUT)
+        if more := len(rows) - len(kept) + self._brief.omitted:
+            kept.append(f"- {say.more(count=more)}")
+        yield f"### {say.left_out()}"
+        yield "\n".join(kept)
+        if lines and len(issues) == MOST_ISSUES:
+            yield say.split_again(most=MOST_ISSUES)
+
+
+def _shown(words: str) -> Markdown:
+    """As code, and without what looks like the start of an HTML comment."""
+    return Markdown(quoted(re.sub("<[!?]+", "<", words), QUOTE_LIMIT))

@@ -1,0 +1,209 @@
+"""Files the issues of an approved split, and closes them again. All writes of a plan are done in order."""
+
+from dataclasses import replace
+from typing import Any
+
+from bot.features.drafts.split import comment
+from bot.features.drafts.split.facts import SPLITS, Split, change
+from bot.features.drafts.split.texts import TEXTS
+from bot.features.drafts.split.verify import destinations
+from bot.frozen import dataclass
+from bot.github.objects import Comment, Item, actor, parse
+from bot.github.port import Call
+from bot.github.writes.classify import Success, ask, ask_all, failure
+from bot.github.writes.marker import marker_of, marks_kept, same_body, signed
+from bot.github.writes.new_issue import NOT_PLANNED, IssueFiled, NewIssue, close_twins, file_issue
+from bot.github.writes.own_comments import repository_path
+from bot.github.writes.planned import unplanned
+from bot.github.writes.task import Performed, Result, Task
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.action import Action
+from bot.record.detail import Details, Ended
+from bot.record.kind import kind
+from bot.record.payload import Done
+from bot.state.feature_tables.claims import LAPSES, taken
+from bot.state.feature_tables.holds import HOLDS
+from bot.state.fold.receipts import Receipt
+from bot.state.model import State
+from bot.state.pending import Pending
+from bot.state.views import ref_of
+from bot.text.section import without_sections
+from bot.text.skills import skill_in
+from bot.text.templates import Markdown
+from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
+
+
+@kind("file-part")
+class FilePart(Action):
+    """``item``: the plan."""
+
+    item: IssueId
+    draft: DraftId
+    key: str
+    repo: RepoId
+
+
+@kind("close-part")
+class ClosePart(Action):
+    """Close what ``FilePart`` filed, unless somebody has touched it."""
+
+    item: IssueId
+    draft: DraftId
+    key: str
+
+
+@kind("part-closed")
+class PartClosed(Ended):
+    pass
+
+
+@dataclass(frozen=True, slots=True)
+class Filed:
+    """An issue as ecos filed it."""
+
+    number: int
+    title: str
+
+
+class _Issue(Item):
+    assignees: tuple[object, ...] | None = None
+
+
+def _split(action: FilePart | ClosePart, state: State) -> Split | None:
+    split = SPLITS.of(state).get(action.item)
+    return split if split is not None and split.draft == action.draft else None
+
+
+def _in_repository(task: Task, action: FilePart | ClosePart, audience: Audience) -> Task:
+    """With the issue's title and text. Without them if they are erased, or may not be in its repository any more."""
+    state, split = audience.state, _split(action, audience.state)
+    if split is None or (repo := split.part(action.key).repo) not in destinations(
+        action.item, audience
+    ):
+        return task
+    issues = comment.read(audience.words(split.body) or "").issues
+    issue, home = (
+        next((one for one in issues if one.key == action.key), None),
+        state.repositories[repo],
+    )
+    if issue is None or home.installation is None:
+        return task
+    footer = TEXTS[replace(audience, where=home.snapshot).language].footer(
+        name=Markdown(str(ref_of(state, action.item))), draft=split.draft, login=split.by.login
+    )
+    skills = (f"skill:{skill_in(one)}" for one in issue.skills)
+    labels = tuple(dict.fromkeys(filter(None, (*skills, state.policy.agent_rules.label))))
+    return replace(
+        task,
+        repo=home.snapshot.name,
+        installation=home.installation,
+        plan=NewIssue(issue.title, labels),
+        text=f"{issue.body}\n\n---\n{footer}".lstrip(),
+    )
+
+
+def _to_file(task: Task, action: FilePart, audience: Audience) -> Task:
+    """Nothing after an undo, unless it may be filed already; nothing whose blocker is missing."""
+    split = _split(action, audience.state)
+    if split is None or (split.undone and not task.tries.count):
+        return task
+    if any(split.part(key).item is None for key in split.part(action.key).after):
+        return task
+    return _in_repository(task, action, audience)
+
+
+def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
+    split = _split(action, audience.state)
+    part, there = split.part(action.key) if split else None, _in_repository(task, action, audience)
+    if part is None or part.item is None or not isinstance(there.plan, NewIssue):
+        return task
+    if part.item.repo != part.repo or _is_worked_on(part.item, audience):
+        return task
+    return replace(there, plan=Filed(part.item.number, there.plan.title))
+
+
+def _is_worked_on(item: IssueId, audience: Audience) -> bool:
+    state, near = audience.state, audience.work.near(item)
+    held = any(item in table.of(state) for table in (LAPSES, *HOLDS))
+    return held or taken(item, state) is not None or bool(near.parts or near.closed_by)
+
+
+async def _close(task: Task) -> Result:
+    """GitHub is asked, since ecos may not have heard of the latest edit or comment."""
+    assert isinstance(task.plan, Filed)
+    path = f"{repository_path(task)}/issues/{task.plan.number}"
+    call = Call(task.installation, "GET", path)
+    seen = await ask(task, call, lambda body: parse(body, _Issue, "an issue"))
+    if not isinstance(seen, Success):
+        return failure(task, seen)
+    issue, closed = seen.body, Details(PartClosed())
+    if issue.state == "closed":
+        ours = task.tries.uncertain and issue.state_reason == "not_planned"
+        return Performed(seen.status, already=True, details=closed if ours else Details())
+    body = without_sections(issue.body)
+    written = signed(task.text or "", marker_of(body) or "")
+    if issue.assignees or issue.title != task.plan.title or not same_body(body, written):
+        return Performed(seen.status, already=True)
+    touches = await ask_all(task, Call(task.installation, "GET", f"{path}/comments"), _touches)
+    if not isinstance(touches, Success):
+        return failure(task, touches)
+    if touches.body:
+        return Performed(seen.status, already=True)
+    done = await ask(task, Call(task.installation, "PATCH", path, body=NOT_PLANNED))
+    if not isinstance(done, Success):
+        return failure(task, done)
+    return Performed(done.status, request_id=done.request_id, details=closed)
+
+
+def _touches(body: Any) -> list[Comment]:
+    """The comments of people, and ecos's report of an agent's attempt."""
+    comments = parse(body, list[Comment], "comments")
+    return [
+        one
+        for one in comments
+        if not actor(one.user).bot or marks_kept(marker_of(one.body or ""), "run")
+    ]
+
+
+def _note(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+    action, filed = pending.action, done.details.get(IssueFiled)
+    assert isinstance(action, FilePart | ClosePart)
+    if _split(action, branch) is None:
+        return
+    if filed is not None and isinstance(action, FilePart):
+        new = IssueId(action.repo, filed.number)
+        change(branch, action.item, action.key, lambda part: replace(part, item=new), index)
+    elif done.details.get(PartClosed) is not None:
+        change(branch, action.item, action.key, lambda part: replace(part, closed=True), index)
+
+
+RECEIPTS = (Receipt(FilePart, _note), Receipt(ClosePart, _note))
+SENTENCE = LogDescription(PartClosed, lambda *_: "it is closed as not planned")
+WRITES = (
+    WriteKind(
+        action=FilePart,
+        target=place("split"),
+        urgency=Urgency.ONCE,
+        late_duplicate=Harm.TWIN,
+        perform=file_issue,
+        settle=close_twins,
+        describe=lambda action, log: (
+            f"file {action.key} of draft {action.draft} in {log.repository(action.repo)}"
+        ),
+        worded=_to_file,
+    ),
+    WriteKind(
+        action=ClosePart,
+        target=place("split"),
+        urgency=Urgency.ONCE,
+        late_duplicate=Harm.NONE,
+        perform=_close,
+        describe=lambda action, log: (
+            f"close {action.key} of draft {action.draft}, unless somebody has touched it"
+        ),
+        worded=_to_close,
+        idle=lambda task, state: unplanned(task),
+    ),
+)

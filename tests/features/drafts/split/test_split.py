@@ -1,0 +1,350 @@
+"""`/ecos split`: from the command to filed issues, and back."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from bot.crews.port import Finished, Job, Step
+from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
+from bot.features.claims.barriers import policy_barrier
+from bot.features.drafts.split import comment
+from bot.features.drafts.split.facts import SPLITS
+from bot.features.drafts.split.served import moves
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.records import Comment, Issue
+from bot.orchestrator.runtime.limits import Limits
+from bot.record.draft import CrewFault, Engine
+from bot.record.policy import Policy
+from bot.state.feature_tables.approvals import SETTLING, approval_of
+from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
+from bot.work.plan import progress
+from bot.work.status import Status, for_readers
+from tests.replica.harness import ReplicaHarness, policy
+from tests.replica.virtual import Course
+
+PLAN = """We need to know how fast agents are.
+
+- [x] Consensus
+- [ ] Load tests by @anna
+- [ ] Latency report (requires FLUENCE#20)
+- [ ] Alerts on slow agents
+- [ ] DevTools#162
+"""
+HERE = "WAZAA#29"
+WAZAA = RepoName("gerivdb", "WAZAA")
+POLICY = policy()
+long = pytest.mark.long
+
+
+class World(ReplicaHarness):
+    def tell(self, text: str, by: str = "anna", where: str = HERE) -> str:
+        """The last reply afterwards."""
+        self.wait(Duration(2_000))
+        self.say(by, where, text)
+        self.flow()
+        return self.said(where)[-1]
+
+    def proposal(self) -> Comment:
+        return [one for one in self.own_comments(HERE) if "ecos:section draft" in one.body][-1]
+
+    def change(self, *pairs: tuple[str, str], by: str = "anna") -> None:
+        proposal = self.proposal()
+        text = proposal.body
+        for old, new in pairs:
+            assert old in text
+            text = text.replace(old, new, 1)
+        self.wait(Duration(2_000))
+        self.edit(by, proposal.id, text)
+        self.flow()
+
+    def filed(self) -> list[Issue]:
+        store = self.world.store
+        own = (one for one in store.issues.values() if one.author == store.app.user)
+        return sorted(own, key=lambda one: one.id)
+
+    def counts(self) -> tuple[int, int]:
+        """The pieces of the plan, and those that have no item."""
+        found = progress(self.id(HERE), for_readers(self.state, None))
+        return found.total, len(found.tasks)
+
+
+def proposed(plan: str = PLAN, rules: Policy = POLICY) -> World:
+    world = World(policy=rules)
+    world.rewrite("anna", HERE, plan)
+    world.tell("/ecos split", by="tom")
+    return world
+
+
+def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue() -> None:
+    world = proposed(rules=policy(agent_rules={"label": "agent-ready"}))
+    text = world.said(HERE)[-1]
+    assert "No model: one issue for each open line without work." in text
+    assert "- [x] N1 `Load tests by anna`\n- [x] N2 `Latency report" in text
+    assert "```mermaid" in text
+    assert (world.filed(), world.counts()) == ([], (5, 4))
+
+    world.change(
+        ("N3 `Alerts on slow agents`", "N3 `Page on slow agents`"),
+        ("WAZAA\nskills:\nneeds:\nlines: 6", "flu\nskills: Rust\nneeds: N1, N2\nlines: 6"),
+        ("[x] N1", "[ ] N1"),
+    )
+    report = world.tell("/ecos approve")
+
+    assert [(world.written(one.at), one.title) for one in world.filed()] == [
+        ("WAZAA#32", "Latency report (requires FLUENCE#20)"),
+        ("FLUENCE#21", "Page on slow agents"),
+    ]
+    assert "It does not wait for N1, which was not ticked." in report
+    assert {
+        ("WAZAA#32", "part-of", HERE),
+        ("FLUENCE#21", "part-of", HERE),
+        ("WAZAA#32", "depends-on", "FLUENCE#20"),
+        ("FLUENCE#21", "depends-on", "WAZAA#32"),
+    } <= world.links()
+    new = world.id("FLUENCE#21")
+    assert {"skill:rust", "agent-ready", "blocked"} == {*world.labels("FLUENCE#21")}
+    assert approval_of(new, world.state) is not None
+    assert policy_barrier(new, world.state) is None
+    assert for_readers(world.state, None).status(new) is Status.BLOCKED
+    assert world.counts() == (5, 2)
+    assert "Alerts on slow agents" not in world.shown(HERE)[0]
+    assert "from the split of" in world.tell("/ecos why", where="FLUENCE#21")
+
+    world.rewrite("anna", HERE, "News.\n\n" + PLAN.replace("Alerts on", "Loud alerts on"))
+    again = comment.read(world.tell("/ecos split"))
+    assert [one.title for one in again.issues] == ["Load tests by anna"]
+    world.tell("/ecos approve")
+    assert "Nothing to propose" in world.tell("/ecos split")
+    assert world.counts() == (5, 1)
+
+
+@long
+def test_undo_closes_what_nobody_touched_and_its_lines_are_open_again() -> None:
+    world = proposed("".join(f"- [ ] Task {name}\n" for name in "abcde"))
+    world.react("anna", world.proposal().id, "+1")
+    world.wait(2 * Limits().thumbs)
+    world.flow()
+    world.say("rita", "WAZAA#32", "I have a question.")
+    world.rewrite("anna", "WAZAA#33", f"{world.text('WAZAA#33')}\nMore.")
+    world.say("anna", "WAZAA#34", "/ecos claim")
+    world.say("renobot", "WAZAA#35", "Welcome!")
+    assert "needs write rights" in world.tell("/ecos undo split", by="tom")
+
+    report = world.tell("/ecos undo")
+
+    assert [one.open for one in world.filed()] == [True, True, True, False, False]
+    assert (report.count("stays"), report.count("is closed as not planned")) == (3, 2)
+    assert world.counts() == (5, 2)
+    again = comment.read(world.tell("/ecos split"))
+    assert [one.title for one in again.issues] == ["Task d", "Task e"]
+
+
+@long
+@pytest.mark.parametrize(
+    ("old", "new", "reply"),
+    [
+        ("repository: WAZAA", "repository: Nowhere", "N1: Its repository must be"),
+        ("repository: WAZAA", "repository: Vault", "N1: Its repository must be"),
+        ("needs:\n", "needs: N1\n", "N1: Its dependencies form a cycle"),
+        ("needs:\n", "needs: WAZAA#999\n", "N1: It needs or cites something unknown"),
+        ("needs:\n", "neds: N2\n", "N1: I cannot read it"),
+        ("Do this line", "```\ncode\n```\nDo this line", "N1: I cannot read it"),
+        ("Do this line", "Ask @rita. Do this line", "N1: It would notify somebody"),
+        ("lines: 4", "lines: 1", "N1: Its lines must be"),
+        ("- [x] N1", "- [x] One more\n- [x] N1", "A ticked line must begin with a key"),
+    ],
+)
+def test_a_mistake_files_nothing_and_can_be_corrected(old: str, new: str, reply: str) -> None:
+    world = proposed()
+    world.change((old, new))
+    assert reply in world.tell("/ecos approve")
+    assert not world.filed()
+
+    world.change((new, old))
+    world.tell("/ecos approve")
+    assert len(world.filed()) == 3
+
+
+@long
+def test_the_approver_must_have_seen_this_version_and_may_write_in_each_repository() -> None:
+    world = proposed()
+    world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
+    world.change(("repository: WAZAA", "repository: FLUENCE"))
+    reply = world.tell("/ecos approve", by="tom")
+    assert "N1: You may not write in its repository" in reply
+    assert "Somebody else edited it" in reply
+
+    world.wait(SETTLING)
+    world.change(("[x] N1", "[ ] N1"), by="tom")
+    world.tell("/ecos approve", by="tom")
+    assert [one.at.repo for one in world.filed()] == [world.id(HERE).repo] * 2
+
+
+@long
+def test_a_changed_plan_a_pull_request_and_a_plan_without_lines_get_no_issues() -> None:
+    world = proposed()
+    world.rewrite("anna", HERE, "Only prose.")
+    assert "the plan has changed" in world.tell("/ecos approve")
+    assert "Without a language model" in world.tell("/ecos split")
+    assert "Only an open issue" in world.tell("/ecos split WAZAA#30")
+    assert not world.filed()
+
+
+@long
+def test_a_long_plan_is_split_in_several_proposals() -> None:
+    world = proposed("".join(f"- [ ] Port module {nth}\n" for nth in range(MOST_ISSUES + 2)))
+    assert f"at most {MOST_ISSUES} issues" in world.said(HERE)[-1]
+    for command in ("approve", "split", "approve"):
+        world.tell(f"/ecos {command}")
+
+    numbers = [int(re.findall("[0-9]+", one.title)[0]) for one in world.filed()]
+    assert numbers == [*range(MOST_ISSUES + 2)]
+
+
+@long
+def test_a_line_like_linked_work_is_proposed_unticked() -> None:
+    world = World()
+    world.say("anna", "FLUENCE#20", f"Part of {HERE}")
+    world.rewrite("anna", HERE, "- [ ] Design the network protocols\n- [ ] Write a manual")
+
+    text = world.tell("/ecos split")
+
+    assert "- [x] N1 `Write a manual`\n- [ ] N2 `Design the network protocols`" in text
+    assert "has similar words" in text
+
+
+@long
+def test_nothing_is_filed_after_a_blocker_that_github_refuses() -> None:
+    world = proposed()
+    world.change(("repository: WAZAA", "repository: FLUENCE"), ("needs: FLUENCE#20", "needs: N1"))
+    world.wait(Duration(2_000))
+    world.say("anna", HERE, "/ecos approve")
+    assert any(world.step() and SPLITS.of(world.state) for _ in range(10_000))
+
+    world.act(acts.ArchiveRepository("anna", RepoName("gerivdb", "FLUENCE")))
+    report = world.flow().said(HERE)[-1]
+
+    assert [one.title for one in world.filed()] == ["Alerts on slow agents"]
+    assert "N1 was **not filed**: GitHub refused" in report
+    assert "N2 was **not filed**: an issue that it needs" in report
+
+
+def approving(course: Course) -> tuple[World, int]:
+    """With the number of effects before the approval."""
+    world = World(course)
+    world.rewrite("anna", HERE, PLAN)
+    world.tell("/ecos split")
+    world.change(("needs: FLUENCE#20", "needs: N1"))
+    before = len(world.effects)
+    world.tell("/ecos approve")
+    return world, before
+
+
+@long
+def test_each_issue_is_filed_once_with_its_links_whenever_ecos_dies() -> None:
+    calm, before = approving(Course())
+    for at in range(before, len(calm.effects), 2):
+        world, _ = approving(Course(crashes=frozenset({at, at + 5})))
+
+        assert world.crashes
+        assert [one.title for one in world.filed()] == [one.title for one in calm.filed()]
+        assert world.links() == calm.links()
+        assert sum("is filed as" in one for one in world.said(HERE)) == 1
+        assert all(approval_of(one.at, world.state) for one in world.filed())
+
+
+@long
+def test_an_undo_during_the_filing_leaves_no_issue_open() -> None:
+    world = proposed()
+    world.wait(Duration(2_000))
+    world.say("anna", HERE, "/ecos approve")
+    assert any(world.step() and world.filed() for _ in range(10_000))
+
+    world.say("anna", HERE, "/ecos undo split")
+    world.flow()
+
+    assert not any(one.open for one in world.filed())
+    assert world.counts() == (5, 4)
+
+
+BODY = "Run many agents.\n\n- It prints the rate of `a < b`."
+FIRST = ProposedIssue("N1", "flu", "Measure load", BODY, (), (), "how fast agents", (FactId("T1"),))
+
+
+def answered(finished: Finished) -> World:
+    def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
+        return (), finished
+
+    world = World(Course(crew=crew))
+    world.rewrite("anna", HERE, PLAN)
+    world.tell("/ecos split")
+    return world
+
+
+@long
+def test_a_models_proposal_names_the_model_and_what_is_left_out() -> None:
+    wrong = replace(FIRST, key="N2", title="Ask @rita", lines=(FactId("T2"),))
+    marker = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```")
+    proposal = Proposal((FIRST, wrong, marker), (LeftOut(FactId("T3"), "Too vague"),))
+    world = answered(Finished((), Engine.CREW, proposal=proposal, model="openai/small"))
+
+    text = world.said(HERE)[-1]
+    assert "Written by the model `openai/small`" in text
+    assert "N2: It would notify somebody" in text
+    assert "N3: It has HTML" in text
+    assert "`Alerts on slow agents`. The model's reason: `Too vague`" in text
+    assert "rita" not in text
+    world.tell("/ecos approve")
+    (new,) = world.filed()
+    assert world.text(world.written(new.at)).startswith(f"{BODY}\n\n---\nPart of gerivdb/{HERE}.")
+
+
+@long
+def test_a_proposal_is_withdrawn_when_a_repository_that_it_names_is_hidden() -> None:
+    world = answered(Finished((), Engine.CREW, proposal=Proposal((FIRST,), ())))
+
+    world.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+
+    assert not any("Measure load" in one for one in world.flow().said(HERE))
+
+
+@long
+@pytest.mark.parametrize(
+    ("finished", "why"),
+    [
+        (Finished((), Engine.TEMPLATE, fault=CrewFault.LATE), "took too long"),
+        (
+            Finished((), Engine.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())),
+            "no usable answer",
+        ),
+    ],
+)
+def test_if_the_crew_fails_the_lines_are_proposed_with_the_reason(
+    finished: Finished, why: str
+) -> None:
+    text = answered(finished).said(HERE)[-1]
+
+    assert "No model: one issue for each open line" in text
+    assert why in text
+    assert len(comment.read(text).issues) == 3
+
+
+@pytest.mark.parametrize("language", Language)
+def test_an_issue_is_read_as_it_was_written(language: Language) -> None:
+    body = "Run:\n\n````sh\n### N2\n- [x] N3 no\n````\n\nneeds: nothing"
+    issue = comment.Written("N1", "`a` and ``b``", "api", ("c++",), ("N2", "web#3"), ("4",), body)
+    text = f"{comment.row(issue, ticked=True)}\n\n{comment.block(issue, ['For: x'], language)}"
+
+    assert comment.read(text.replace("\n", "\r\n")) == comment.Read((issue,), frozenset(), ())
+
+
+def test_lines_are_found_after_they_are_moved_or_reworded_but_not_replaced() -> None:
+    before = "- [ ] Load tests\n- [ ] Latency report\n- [ ] Alerts\n"
+    after = "- [ ] Backups\n- [ ] Weekly latency report\n- [x] Load tests\n"
+    starts = {before.index(word) for word in ("Load", "Latency", "Alerts")}
+
+    assert dict(moves(before, after, starts)) == {
+        before.index("Load"): after.index("Load"),
+        before.index("Latency"): after.index("Weekly"),
+    }
