@@ -1,0 +1,45 @@
+"""The plan of WAZAA#29 in the lab of ``ecos run``, with a model on loopback."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from pathlib import Path
+
+from bot.config.crews import crew_python
+from bot.crews.settings import CrewSettings, Model
+from bot.lab.demo.run import Variant
+from bot.lab.runs.lab import USER, Lab, run_lab
+from bot.lab.runs.person import name_of
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.stories.story import parse_story
+from bot.vocabulary import DAY, RepoName
+from tests.crews.provider import Provider
+
+FOLDER = Path(__file__).parent / "wazaa"
+WAZAA, PLAN = RepoName("gerivdb", "WAZAA"), "gerivdb/WAZAA#29"
+TEXT = (FOLDER / "plan.md").read_text("utf-8")
+
+
+@asynccontextmanager
+async def wazaa_lab(folder: Path, provider: Provider, text: str = TEXT) -> AsyncIterator[Lab]:
+    story = parse_story((FOLDER / "story.yml").read_text("utf-8"), "story.yml")
+    model = Model("openai/recorded", provider.url, timeout=DAY, attempts=1)
+    crews = CrewSettings(crew_python(), model, deadline=DAY, background=False)
+    async with run_lab(folder, story, Variant(crews=crews)) as lab:
+        lab.act(acts.EditIssue(USER, WAZAA, 29, None, text))
+        await lab.stage.rest()
+        yield lab
+
+
+async def say(lab: Lab, command: str) -> str:
+    """Comment on the plan, and return what ecos replies."""
+    before = len(lab.comments(PLAN))
+    lab.comment(PLAN, command)
+    await lab.stage.rest()
+    return "\n".join(lab.comments(PLAN)[before + 1 :])
+
+
+def filed(lab: Lab) -> dict[str, str]:
+    """The names of the issues that ecos opened, by their titles."""
+    store = lab.stage.world.store
+    own = (one for one in store.issues.values() if one.author == store.app.user)
+    return {one.title: name_of(store, one.at) for one in sorted(own, key=lambda one: one.id)}
