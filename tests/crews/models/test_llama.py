@@ -18,11 +18,9 @@ from bot.config.variables import texts_of
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, USER, Lab, run_lab
 from bot.lab.sandbox import acts
-from bot.record.draft import CrewFault, Spent
+from bot.record.draft import Spent
 from bot.state.feature_tables.spent import spent_today
 from bot.vocabulary import Instant, RepoName
-from tests.crews.conftest import Homes
-from tests.crews.split.test_flow import Bot
 from tests.end_to_end.process import ROOT
 
 pytestmark = [pytest.mark.long, pytest.mark.anyio]
@@ -41,6 +39,7 @@ COMMANDS = (
     "docs --summary",
     "docs --updates",
     "docs --lines",
+    "split",
 )
 FAILED = re.compile("because the (model gave no usable answer|budget for models is used up)")
 NAMED = "the model `openai/smollm2`"
@@ -111,22 +110,6 @@ async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_pa
             assert used == used.up_to(settings.run), command
             assert 0 < await asyncio.to_thread(computed, llama) - counted <= used.tokens, command
             assert bool(FAILED.search(said)) != (NAMED in said), said
-
-
-def test_the_crew_of_a_split_ends_within_its_budget(llama: dict[str, str], homes: Homes) -> None:
-    settings, booked = read_crew_settings(texts_of(llama), llama), [Spent()]
-
-    async def book(cost: Spent) -> None:
-        booked.append(cost)
-
-    home = homes.build(settings)
-    finished = home.run(replace(Bot().job(), allowance=settings.run, book=book))
-    used = sum((step.spent for step in home.steps), Spent())
-
-    assert len(booked) > 1
-    assert len(booked) - 1 <= settings.run.calls + 1
-    assert used == used.up_to(settings.run)
-    assert finished.proposal or finished.fault in (CrewFault.UNANSWERED, CrewFault.UNPAID)
 
 
 def test_the_doctor_says_what_the_model_answered(llama: dict[str, str]) -> None:
