@@ -1,9 +1,11 @@
 """Whatever ecos does, and whatever a person does meanwhile: nothing that a person made is written to.
 
 GitHub has no write that fails when somebody else was faster. So each action is stepped through, and at every call a
-person edits, deletes, labels, relates or reacts right before it and right after it.
+person edits, deletes, labels, relates or reacts right before it and right after it. The one exception is an
+approved edit of a plan's lines, which may tick boxes and append numbers, and nothing else.
 """
 
+import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -27,10 +29,22 @@ from tests.github.virtual import NAME, Stage
 from tests.promises.test_every_action_under_every_fault import CASES, LABEL, TROUBLES
 
 CLOSING = ("a finished issue", "an issue that a merge closes")
+EDITING = "edited lines"
+NUMBERS = r"(?: \(#[0-9]+(?:, #[0-9]+)*\))?"
 FORGED = signed(
     "Mine, whatever it looks like.", kept_marker("links", "Mine, whatever it looks like.")
 )
 QUOTED = signed("> quoted", reply_marker(ActionId("abc123")))
+
+
+def only_ticked_or_numbered(old: str, new: str) -> bool:
+    """Whether ``new`` is ``old`` byte for byte, but for ticks in boxes and numbers after the words of lines."""
+    pattern = ""
+    for line in old.splitlines(keepends=True):
+        words = line.rstrip()
+        pattern += re.escape(words).replace(re.escape("- [ ] "), r"- \[[ x]\] ", 1)
+        pattern += (NUMBERS if words else "") + re.escape(line[len(words) :])
+    return re.fullmatch(pattern, new) is not None
 
 
 @dataclass
@@ -43,6 +57,7 @@ class Watched(Stage):
     by_hand: set[object] = field(default_factory=set)
     watching: bool = False
     may_close: bool = False
+    may_edit_lines: bool = False
 
     def watch(self) -> None:
         self.watching, self.moment = True, 0
@@ -51,7 +66,10 @@ class Watched(Stage):
         self._meddle()
         before = self.made_by_people()
         heard = super().send(call)
-        assert self.made_by_people() == before, call
+        after, body = self.made_by_people(), ("body", self.item)
+        if self.may_edit_lines:
+            assert only_ticked_or_numbered(str(before.pop(body)), str(after.pop(body))), call
+        assert after == before, call
         self._meddle()
         return heard
 
@@ -68,16 +86,11 @@ class Watched(Stage):
     def made_by_people(self) -> dict[object, object]:
         """Byte for byte: titles, bodies, comments and reactions of people, and what they put or related by hand."""
         store = self.world.store
-        found: dict[object, object] = {
-            ("issue", at): (
-                one.title,
-                without_sections(one.body),
-                one.author,
-                self.may_close or one.open,
-            )
-            for at, one in store.issues.items()
-            if one.author != self.me
-        }
+        found: dict[object, object] = {}
+        for at, issue in store.issues.items():
+            if issue.author != self.me:
+                found["issue", at] = issue.title, issue.author, self.may_close or issue.open
+                found["body", at] = without_sections(issue.body)
         found |= {
             ("comment", one.id): (one.body, one.author, one.updated_at)
             for one in store.comments.values()
@@ -175,7 +188,9 @@ MEDDLING = (
 
 
 def played(case: str, trouble: str, meddles: Callable[[Watched], None], at: int) -> Watched:
-    stage = Watched(at=at, meddles=meddles, may_close=case in CLOSING)
+    stage = Watched(
+        at=at, meddles=meddles, may_close=case in CLOSING, may_edit_lines=case == EDITING
+    )
     stage.person(acts.EditIssue("anna", NAME, 29, body="What I want:\r\n\r\n- all of it  \n"))
     for written in ("First!", FORGED, QUOTED):
         stage.person(acts.Comment("anna", NAME, 29, written))
@@ -203,9 +218,9 @@ PUTS_BACK = ("an edit put back", "another edit put back")
 CROSSES = (
     *("a section", "another section", "a section approved anew", "no section"),
     *(case for case in CASES if case.startswith("a second section")),
-    *("old comments", "an old section"),
+    *("old comments", "an old section", EDITING),
 )
-"""What an edit of the body between look and write comes to is told by ``test_edits_that_cross``."""
+"""What an edit of the body between look and write comes to is told by ``test_edits_that_cross`` and ``test_lines``."""
 TRIED = ("none", "5xx after", *(("time-out after", "broken twice") if LONG else ()))
 MEDDLED = [
     pytest.param(case, meddles, trouble, id=f"{case}, {meddles.__name__}, {trouble}")
@@ -235,3 +250,18 @@ def test_it_shows_when_ecos_takes_a_forged_comment_for_its_own(
     monkeypatch.setattr(kept_comment, "find", by_marker_alone)
     with pytest.raises(AssertionError, match="Call"):
         played("new links", "none", comments, at=-1)
+
+
+@pytest.mark.parametrize(
+    ("new", "allowed"),
+    [
+        ("- [x] one (#3, #4)  \r\n- [x] two (#2)", True),
+        ("- [ ] one  \n- [x] two (#2)", False),
+        ("- [ ] one (#3)\r\n- [x] two (#2)", False),
+        ("- [ ] one (soon)  \r\n- [x] two (#2)", False),
+        ("- [ ] one  \r\n- [ ] two (#2)", False),
+        ("- [ ] one  \r\n- [x] two", False),
+    ],
+)
+def test_it_shows_when_an_edit_of_lines_does_more(new: str, allowed: bool) -> None:
+    assert only_ticked_or_numbered("- [ ] one  \r\n- [x] two (#2)", new) is allowed
