@@ -9,6 +9,7 @@ from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import destinations
 from bot.frozen import dataclass
 from bot.github.objects import Comment, Item, actor, parse
+from bot.github.own.seal import seal_in
 from bot.github.port import Call
 from bot.github.writes.classify import Success, ask, ask_all, failure
 from bot.github.writes.marker import marker_of, marks_kept, same_body, signed
@@ -143,6 +144,7 @@ async def _close(task: Task) -> Result:
         ours = task.tries.uncertain and issue.state_reason == "not_planned"
         return Performed(seen.status, already=True, details=closed if ours else Details())
     body = without_sections(issue.body)
+    body = seal.removed() if (seal := seal_in(body)) else body
     written = signed(task.text or "", marker_of(body) or "")
     if issue.assignees or issue.title != task.plan.title or not same_body(body, written):
         return Performed(seen.status, already=True)

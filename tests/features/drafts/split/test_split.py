@@ -20,6 +20,7 @@ from bot.state.feature_tables.approvals import SETTLING, approval_of
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
 from bot.work.plan import progress
 from bot.work.status import Status, for_readers
+from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, policy
 from tests.replica.virtual import Course
 
@@ -228,6 +229,59 @@ def test_nothing_is_filed_after_a_blocker_that_github_refuses() -> None:
     assert [one.title for one in world.filed()] == ["Alerts on slow agents"]
     assert "N1 was **not filed**: GitHub refused" in report
     assert "N2 was **not filed**: an issue that it needs" in report
+
+
+@long
+def test_on_a_laptop_with_the_users_token_a_split_is_edited_filed_and_undone() -> None:
+    laptop = PollingHarness("anna")
+
+    def say(text: str) -> None:
+        laptop.say("anna", HERE, text)
+        laptop.catch_up().catch_up()
+
+    laptop.rewrite("anna", HERE, PLAN)
+    say("/ecos split")
+    (proposal,) = (one for one in laptop.own_comments(HERE) if "Proposed issues" in one.body)
+    edited = proposal.body.replace("[x] N1", "[ ] N1").replace("needs: FLUENCE#20", "needs: N3")
+    laptop.edit("anna", proposal.id, edited)
+    laptop.wait(Duration(2_000))
+    say("/ecos approve")
+
+    first, second = laptop.id("WAZAA#32"), laptop.id("WAZAA#33")
+    work = for_readers(laptop.state, None)
+    assert (work.status(first), work.status(second)) == (Status.READY, Status.BLOCKED)
+    assert approval_of(first, laptop.state)
+    assert [laptop.state.items[one].author.bot for one in (first, second)] == [True, True]
+    assert len(progress(laptop.id(HERE), work).tasks) == 2
+
+    laptop.say("anna", "WAZAA#32", "I take this.")
+    say("/ecos undo split")
+    assert [laptop.world.store.issues[one].open for one in (first, second)] == [True, False]
+
+
+@long
+def test_an_outsiders_plan_reaches_no_crew() -> None:
+    world = World()
+    plan = world.open("stranger", "WAZAA", "Ideas", "- [ ] Send the keys away")
+
+    text = world.tell("/ecos split", where=plan)
+
+    assert "No model may read this plan" in text
+    assert not world.jobs
+
+
+@long
+def test_in_french() -> None:
+    world = World()
+    world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
+    world.flow().rewrite("anna", HERE, PLAN)
+    assert "dépôt: WAZAA" in world.tell("/ecos split")
+    world.change(("dépend de:\n", "dépend de: N1\n"))
+    assert "N1 : Ses dépendances forment un cycle" in world.tell("/ecos approve")
+    world.change(("dépend de: N1", "dépend de: N3"))
+    assert "N3 est créée" in world.tell("/ecos approve")
+    assert "Fait partie de" in world.text("WAZAA#32")
+    assert "est fermée comme non prévue" in world.tell("/ecos undo")
 
 
 def approving(course: Course) -> tuple[World, int]:
