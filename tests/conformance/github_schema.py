@@ -19,6 +19,8 @@ import jsonschema_rs
 Json = Any
 UNDESCRIBED = frozenset({301, 304, 307, 400, 401, 403, 404, 410, 422, 429, 500, 502, 503, 504})
 """Answers GitHub gives everywhere without describing them for each endpoint."""
+NEWER_EVENTS = ("sub_issues", "issue_dependencies", "merge_group")
+"""The description has webhooks for these, but lacks them in some of its lists of an App's events."""
 
 
 class NotGitHub(AssertionError):
@@ -39,6 +41,8 @@ def to_2020(schema: Json) -> Json:
     }
     if [one.get("title") for one in made.get("allOf", ())] == ["Simple User", "Enterprise"]:
         made["anyOf"] = made.pop("allOf")  # nothing is both; elsewhere GitHub writes anyOf itself
+    if "branch_protection_rule" in made.get("enum", ()):
+        made["enum"] = [*made["enum"], *NEWER_EVENTS]
     if schema.get("nullable") is not True:
         return made
     if isinstance(made.get("type"), str):

@@ -29,7 +29,7 @@ def body(life: Life) -> str:
 async def said(life: Life, replica: Running, *words: str) -> str:
     code, out, err = await ecos(life.environment, *words)
     assert code == 0, out + err
-    assert not err or words[0] == "docs"
+    assert not err or words[0] in ("docs", "split")
     await settled(life, replica)
     return out
 
@@ -98,3 +98,27 @@ async def test_when_there_is_no_draft_to_print(tmp_path: Path) -> None:
         await until(lambda: len(life.comments()) > before)  # never settled: its roll-up waits
         code, out, _ = await ecos(life.environment, "docs", "--summary")
         assert (code, "/ecos unmute" in out) == (1, True)
+
+
+@pytest.mark.long
+async def test_a_split_from_the_terminal(tmp_path: Path, observer: Observer | None) -> None:
+    async with sandbox(tmp_path, observer) as life, lived_in(life) as replica:
+        life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
+        life.box.touched()
+        await settled(life, replica)
+        before = {*life.world.store.issues}
+
+        proposed = await said(life, replica, "split", "WAZAA#29")
+        assert "No model: one issue for each open line" in proposed
+        draft = re.search("ecos approve ([0-9a-f]{8})", proposed)
+        assert draft
+        assert "are being filed" in await said(life, replica, "approve", draft[1])
+        (new,) = {*life.world.store.issues} - before
+        assert life.world.store.issues[new].title == "A theory of everything"
+        assert "approved draft" in await said(life, replica, "why", draft[1])
+        assert "from the split of" in await said(life, replica, "why", f"WAZAA#{new.number}")
+        await said(life, replica, "track", "WAZAA#29")
+        assert "Nothing to propose" in await said(life, replica, "split")
+
+        await said(life, replica, "undo", "split", "from", "WAZAA#29")
+        assert not life.world.store.issues[new].open

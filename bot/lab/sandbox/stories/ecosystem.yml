@@ -530,6 +530,11 @@ acts:
   - {at: 2025-11-26T10:05:00Z, by: tariq, comment: hurried, as: no-waiver, body: /ecos waive}
   - {at: 2025-11-26T10:10:00Z, by: paul, comment: hurried, as: waiver, body: "/ecos waive the old format is still read"}
 
+  # ---------------------------------------------------------------- a split: the open lines of a plan become issues
+  - {at: 2025-11-26T11:00:00Z, by: wanda, open: Sessions, number: 500, title: Back up sessions, as: backups, body: "- [ ] Write a snapshot each night\n- [ ] Restore from a snapshot"}
+  - {at: 2025-11-26T11:05:00Z, by: tariq, comment: backups, body: /ecos split}
+  - {at: 2025-11-26T11:10:00Z, by: paul, comment: backups, as: split-approved, body: /ecos approve}
+
 expect:
   # ---------------------------------------------------------------- the plan
   - {kind: link, from: "WAZAA#29", to: "ECOYSTEM#236", relation: coordinates}
@@ -904,6 +909,11 @@ expect:
   - {kind: section, on: plan, contains: "This issue says: “Integrates: DevTools"}
   - {kind: comment, on: plan, contains: "is now **closed**", count: 1}
   - {kind: no-text, on: plan, contains: "(3 of 6 done)", because: the closed slice leads to no update}
+
+  # ---------------------------------------------------------------- a split
+  - {kind: reaction, to: split-approved, content: rocket}
+  - {kind: text, on: backups, contains: N2 is filed as}
+  - {kind: sub-issues, of: backups, count: 2}
 
   # ---------------------------------------------------------------- a session
   - {kind: reaction, to: session-closed, content: rocket}
