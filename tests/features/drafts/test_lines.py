@@ -122,6 +122,37 @@ def test_a_box_that_a_person_ticked_and_unticked_stays_and_stop_ends_all() -> No
 
 
 @pytest.mark.long
+def test_an_unticked_box_stays_when_a_line_for_the_same_work_is_put_above_it() -> None:
+    plan = Plan()
+    plan.close(plan.first)
+    plan.say("docs --tick")
+    plan.write(plan.text)
+    plan.write(text := plan.text.replace("## Tasks", f"## Tasks\r\n- [ ] Open ({plan.first})"))
+    assert plan.now == text
+
+
+@pytest.mark.long
+def test_a_further_line_for_work_that_is_done_is_ticked() -> None:
+    plan = Plan()
+    plan.close(plan.first)
+    plan.say("docs --tick")
+    plan.write(text := f"{plan.now}\r\n- [ ] Open ({plan.first})")
+    assert plan.now == ticked(text, "Open")
+
+
+@pytest.mark.long
+def test_a_line_is_not_ticked_while_the_issue_that_a_split_filed_for_it_is_open() -> None:
+    plan = Plan()
+    plan.write("- [ ] Translate the manual\n")
+    plan.say("split")
+    plan.say("approve")
+    plan.write(text := f"- [ ] Translate the manual ({plan.first})\n")
+    plan.close(plan.first)
+    plan.say("docs --tick")
+    assert plan.now == text
+
+
+@pytest.mark.long
 def test_an_undone_tick_is_not_made_again() -> None:
     plan = Plan()
     plan.say("docs --tick")

@@ -1,6 +1,7 @@
 """Finds the edits that make a plan true, and writes their proposal. Pure. ``bot/work/`` says what is done."""
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.crews.brief import WORDS_LIMIT, Brief, Pair
@@ -59,8 +60,8 @@ class Plan:
         state, where = self._audience.state, self._audience.where
         named = self._named.get(entry.start, ())
         resolved = all(name_lookup.look_up(one, where, state) for one in entry.stands)
-        counted = {*named} <= {*self._work.get(entry.start, ())}
-        return resolved and counted and self.is_done(named)
+        work = self._work.get(entry.start, ())  # also what a split filed for it
+        return resolved and {*named} <= {*work} and self.is_done(named) and self.is_done(work)
 
     def solved_by(self, entry: Entry) -> list[IssueId]:
         """The items after "solved by" and the like, if all are known here. They are cited, so a person decides."""
@@ -129,11 +130,15 @@ def ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[Box, ...]] | No
     state, work = audience.state, audience.work
     entries = known.entries if (known := ENTRIES.of(state).get(item)) else ()
     boxes, once = boxes_of(entries), {*lines_at(item, state).ticked}
+    # A new line moves the boxes below it, so none is ticked for an item that has lost a tick.
+    now = Counter(one for entry in entries if entry.ticked for one in entry.items)
+    unticked = Counter(box.item for box in once) - now
     due = {
         one.start
         for one in entries
         if one.ticked is False
         and once.isdisjoint(boxes[one.start])
+        and unticked.keys().isdisjoint(one.items)
         and end_of(tuple(map(work.original, one.items)), work) is Status.DONE
     }
     if not due:  # the usual case needs no text
