@@ -24,7 +24,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links matching references fuzz reach clients llama bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links matching related references fuzz reach clients llama bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -207,6 +207,9 @@ links: setup ## how many links of labelled texts are found: TEXTS=FILE for anoth
 
 matching: setup ## how well words alone match labelled plans with their work: PLANS=FOLDER for others
 	@$(BIN)/python -m tests.crews.judge $(PLANS)
+
+related: setup ## how often /ecos related finds a known partner in recorded repositories
+	@$(BIN)/python -m tests.features.suggestions.recorded
 
 references: setup ## how well labelled references are checked, with stand-ins for arXiv and Crossref
 	@$(BIN)/python -m tests.features.drafts.research.judge

@@ -1,6 +1,7 @@
 """The words of the items that an audience may see, for a search. It reads thousands of texts: run it in a thread."""
 
 import heapq
+import re
 from collections.abc import Iterator
 
 from bot.orchestrator.say.audience import Audience
@@ -13,6 +14,11 @@ SEARCHED = 10_000
 """The most items that are searched."""
 _START = 4_000
 """Code points of a body that are read to find its first visible words."""
+_FORM = re.compile(
+    r"^(?:#{1,6} [^<>\n]*|\*\*[^*<>\n]+\*\*:?|- \[[ xX]\] (?:I|Je?)[ '’][^<>\n]*|_No response_)\r?$",
+    re.MULTILINE,
+)
+"""What a form or template puts into every description: headings, "I have searched…". No end of a comment is taken."""
 
 
 def item_terms(audience: Audience) -> Iterator[tuple[IssueId, Terms]]:
@@ -25,7 +31,11 @@ def item_terms(audience: Audience) -> Iterator[tuple[IssueId, Terms]]:
 
 def terms_of(item: ItemSnapshot, audience: Audience) -> Terms:
     title, body = (audience.words(text) if text else None for text in (item.title, item.body))
-    return terms(plain(title or "", BODY), plain((body or "")[:_START], BODY))
+    return terms_in(title or "", body or "")
+
+
+def terms_in(title: str, body: str) -> Terms:
+    return terms(plain(title, BODY), plain(_FORM.sub("", body[:_START]), BODY))
 
 
 def age_order(item: ItemSnapshot) -> tuple[int, int, int]:

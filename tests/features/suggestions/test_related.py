@@ -60,6 +60,20 @@ def test_with_an_item_it_still_makes_a_link(harness: AgentHarness, words: str) -
     assert any({*link} == {"WAZAA#31", "relates", "FLUENCE#20"} for link in harness.links())
 
 
+def test_the_fixed_words_of_an_issue_form_make_nothing_similar(harness: AgentHarness) -> None:
+    form = (
+        "### Is there an existing issue?\r\n\r\n- [X] I have searched the tracker\r\n\r\n"
+        "### Logs\n\n_No response_\n\n**Current behaviour**\n\n"
+    )
+    harness.open("tom", "DevTools", "Zebra", form + "Stripes fade")
+    harness.open("tom", "DevTools", "Okapi", form + "Neck aches")
+
+    reply = related(harness, harness.open("tom", "FLUENCE", "Giraffe", form + "Long neck"))
+
+    assert "Okapi" in reply
+    assert "Zebra" not in reply
+
+
 def test_it_says_when_nothing_is_similar(harness: AgentHarness) -> None:
     reply = related(harness, harness.open("tom", "FLUENCE", "Giraffe"))
 
