@@ -88,6 +88,17 @@ def test_a_rejection_outlasts_a_transfer_and_a_restart(harness: AgentHarness) ->
     assert Visitor(harness).json("/suggestions")["record"]["rejected"] == 1
 
 
+def test_a_verdict_about_a_hidden_item_is_not_counted(harness: AgentHarness) -> None:
+    harness.open("anna", "Vault", TITLE)
+    harness.open("anna", "DevTools", TITLE)
+    harness.settle()
+    pairs = [one["pair"] for one in Visitor(harness, "anna").json("/suggestions")["suggestions"]]
+    pair = next(one for one in pairs if "DevTools" in one.split()[0] and "Vault" in one.split()[1])
+    assert answer(harness, "anna", "reject", pair) == 303
+    records = (Visitor(harness, who).json("/suggestions")["record"] for who in ("anna", None))
+    assert [one["rejected"] for one in records] == [1, 0]
+
+
 def test_views_are_kept_apart_and_erased_words_go_at_once(harness: AgentHarness) -> None:
     harness.open("anna", "Vault", TITLE)
     harness.settle()

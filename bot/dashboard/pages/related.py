@@ -81,7 +81,8 @@ def _offered(data: Data) -> Iterator[Data]:
 
 async def _with_released_fields(viewer: Viewer, request: Request) -> Data:
     data = await _data(viewer, request)
-    accepted = [one.accepted for one in VERDICTS.of(viewer.audience.state).values()]
+    verdicts = VERDICTS.of(viewer.audience.state).values()
+    accepted = [one.accepted for one in verdicts if all(map(viewer.audience.readable, one.pair))]
     return {
         **data,
         "status": "shown",
