@@ -44,6 +44,8 @@ def route(model: Model) -> Route:
         return Route(name, "openai", _azure(model.base_url))
     if provider in _ADDRESSES:
         return Route(name, "openai", model.base_url or _ADDRESSES[provider])
+    if provider in ("ollama", "ollama_chat") and model.base_url:
+        return Route(name, provider, _with_port(model.base_url))
     if provider in (*_COMPATIBLE, "anthropic"):
         return Route(name, provider, model.base_url)
     if provider == "bedrock" and model.base_url:
@@ -51,6 +53,14 @@ def route(model: Model) -> Route:
             f"ECOS_LLM: {prefix}/ would ignore ECOS_LLM_BASE_URL: write openai/NAME for a gateway, or unset the address"
         )
     return Route(model.name, None, model.base_url)
+
+
+def _with_port(address: str) -> str:
+    """CrewAI would add Ollama's own port, and so pass a proxy on the same host."""
+    parts = urlsplit(address)
+    if parts.scheme != "http" or parts.port is not None:
+        return address
+    return parts._replace(netloc=f"{parts.netloc.removesuffix(':')}:80").geturl()
 
 
 def _azure(address: str | None) -> str:

@@ -31,6 +31,20 @@ def test_azure_is_asked_at_the_compatible_api_of_its_resource(given: str, used: 
 
 
 @pytest.mark.parametrize(
+    ("given", "used"),
+    [
+        ("http://gateway.test/v1", "http://gateway.test:80/v1"),
+        ("http://me:pw@[::1]/v1", "http://me:pw@[::1]:80/v1"),
+        ("https://gateway.test/v1", "https://gateway.test/v1"),
+        (PROXY, PROXY),
+    ],
+)
+def test_ollama_is_asked_at_the_port_of_the_address(given: str, used: str) -> None:
+    """Without a port, CrewAI would take 11434, and pass a proxy in front of Ollama."""
+    assert route(settings(ECOS_LLM="ollama/small", ECOS_LLM_BASE_URL=given).model).base_url == used
+
+
+@pytest.mark.parametrize(
     ("given", "error"),
     [
         ({"ECOS_LLM": "azure/small"}, "azure/ needs ECOS_LLM_BASE_URL"),
