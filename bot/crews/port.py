@@ -69,7 +69,7 @@ class Finished:
 
     ``trouble``: what went wrong, in one line for the operator; it may quote texts of anybody. ``proposal``: the
     planner's last one in a split, not verified; ``None`` if it made none. ``model``: the name of the model that
-    was asked; empty if none was, or if all steps were taken before a restart.
+    was asked; empty if none was, or if it is not known.
     """
 
     pairs: tuple[Pair, ...]

@@ -10,7 +10,7 @@ from bot.crews.settings import DAY, RUN, UNBOUNDED
 from bot.features.drafts.table import OPEN
 from bot.record.draft import Engine, Spent
 from bot.state.feature_tables.spent import spent_today
-from tests.features.drafts.test_drafts import DOCS, PLAN, planned
+from tests.features.drafts.test_drafts import DOCS, PLAN, planned, proposals
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course, Life
 
@@ -63,3 +63,29 @@ def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
     assert calls == [MOST, MOST + MOST]
     assert spent_today(harness.state, harness.now) == MOST + REAL
     assert [one.spent for one in OPEN.of(harness.state).values()] == [MOST + REAL]
+
+
+@pytest.mark.parametrize(
+    ("dies", "named"), [(False, "the model `openai/new`"), (True, "a language model")]
+)
+def test_a_model_is_not_named_for_steps_before_a_restart(
+    monkeypatch: pytest.MonkeyPatch, dies: bool, named: str
+) -> None:
+    """The operator may have restarted ecos to change the model."""
+
+    async def run(_: Life, job: Job, stepped: Callable[[Step], None]) -> Finished:
+        if not job.done:
+            stepped(Step("matching", "{}", REAL))
+        await asyncio.sleep(60)
+        return Finished((), Engine.CREW, model="openai/new")
+
+    monkeypatch.setattr(Life, "run", run)
+    harness = planned()
+    harness.say("anna", "WAZAA#29", DOCS)
+    harness.wait(30_000)
+    if dies:
+        harness.die()
+    harness.wait(120_000)
+    harness.flow()
+
+    assert f"matched by {named}." in proposals(harness)[0]

@@ -218,7 +218,8 @@ class DraftRunner(DraftWriter):
         finished = await self._context.crews.run(job, stepped)
         for step in steps:
             await step
-        return finished
+        # steps from before a restart may be another model's
+        return dataclasses.replace(finished, model="") if done else finished
 
     def _renew(self, name: DraftId) -> Spent | None:
         """Reserve a budget for a new run of the job. The bookings of the previous run stay spent."""
