@@ -41,7 +41,7 @@ class CrewPool:
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
         model = self._settings.model
-        if model.name == EXTRACTIVE and not model.replay:
+        if model.name == EXTRACTIVE:
             return finished((), job.brief, None, None)
         done, trouble, fault = list(known(job.done, job.brief)), None, None
         try:

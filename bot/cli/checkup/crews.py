@@ -37,7 +37,10 @@ def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> 
     except Misconfigured as wrong:
         yield warn("crews", f"not checked: {wrong}")
         return
-    interpreter = _interpreter(crew_settings.python)
+    if crew_settings.model.name == EXTRACTIVE:
+        interpreter = skip("crews, interpreter", "not needed without a model")
+    else:
+        interpreter = _interpreter(crew_settings.python)
     budget = [] if state is None else [_budget(crew_settings, state, now)]
     yield interpreter
     sound = all(one.verdict is Status.OK for one in (interpreter, *budget))
@@ -71,11 +74,11 @@ def _interpreter(python: Path) -> Finding:
 
 def _model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
     model, about = settings.model, "crews, model"
-    if model.replay:
-        yield ok(about, f"not used: answers are replayed from {model.replay}")
-        return
     if model.name == EXTRACTIVE:
         yield ok(about, "extractive: no model is asked, words are compared")
+        return
+    if model.replay:
+        yield ok(about, f"not used: answers are replayed from {model.replay}")
         return
     name, key = model.name + (f" at {model.address}" if model.base_url else ""), _key(model)
     if may_ask and key.verdict is not Status.WARN:

@@ -51,7 +51,7 @@ from bot.messaging.jsonrpc import LONGEST
 from bot.record.policy import Policy
 from bot.running import Running
 from bot.state.feature_tables.claims import CLAIMS
-from bot.vocabulary import DAY, Duration, Instant
+from bot.vocabulary import Duration, Instant
 
 GLANCE_S = 0.005
 SILENCE_S = 0.2
@@ -225,7 +225,7 @@ async def demo_run(
             host="127.0.0.1",
             port=0,
             policy=policy_of(story),
-            crews=variant.crews or crews_available(),
+            crews=variant.crews or CrewSettings(crew_python()),
             research=stand_ins_at(box.url),
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None
@@ -251,12 +251,6 @@ async def demo_run(
         stage = DemoRun(world, box, bot, clock, chaos, polled)
         stack.push_async_callback(stage.close_clients)
         yield stage
-
-
-def crews_available() -> CrewSettings | None:
-    """Crews that make no requests, if CrewAI was installed by ``make setup`` or an extra of the package."""
-    python = crew_python()
-    return CrewSettings(python, deadline=DAY, background=False) if python.exists() else None
 
 
 def _machine(folder: Path, chaos: Chaos | None, sabotage: Sabotage | None) -> Machine | None:

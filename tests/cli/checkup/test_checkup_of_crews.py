@@ -16,6 +16,8 @@ from bot.state.model import State
 from bot.vocabulary import DAY, Instant
 
 NOW = Instant(20_000 * DAY + 5)
+MODEL = "openai/small"
+"""Without a key or an address, so it is not asked."""
 SECRET = "sk-nobody-is-to-see-this"
 
 
@@ -37,7 +39,7 @@ def interpreter(folder: Path, prints: str) -> str:
 
 
 def test_where_no_interpreter_is_it_says_how_to_get_one() -> None:
-    line = told()["interpreter"]
+    line = told(ECOS_LLM=MODEL)["interpreter"]
 
     assert line.startswith(
         "warn not found at /nowhere/python, so drafts are made without a model; `make setup`"
@@ -57,17 +59,17 @@ def test_where_no_interpreter_is_it_says_how_to_get_one() -> None:
 )
 def test_the_version_must_be_one_that_crews_know(tmp_path: Path, prints: str, line: str) -> None:
     python = interpreter(tmp_path, prints)
-    assert re.match(line, told(ECOS_CREW_PYTHON=python)["interpreter"])
+    assert re.match(line, told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=python)["interpreter"])
 
 
 def test_what_cannot_be_run_is_told(tmp_path: Path) -> None:
     file = tmp_path / "python"
     file.write_text("no program")
-    assert "does not answer" in told(ECOS_CREW_PYTHON=str(file))["interpreter"]
+    assert "does not answer" in told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=str(file))["interpreter"]
 
 
 def test_an_interpreter_without_crewai_is_told() -> None:
-    line = told(ECOS_CREW_PYTHON=sys.executable)["interpreter"]
+    line = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=sys.executable)["interpreter"]
     assert "has no CrewAI" in line or "has CrewAI" in line
 
 
@@ -80,13 +82,14 @@ def test_the_bound_is_that_of_the_package() -> None:
 def test_the_model_at_hand_needs_nothing() -> None:
     assert told()["model"].startswith("ok extractive")
     assert "key" not in told()
+    assert told()["interpreter"] == "skip not needed without a model"
 
 
 def test_of_a_key_only_that_it_is_there() -> None:
-    assert told(ECOS_LLM="openai/small", OPENAI_API_KEY=SECRET)["key"] == "ok set"
-    lacking = told(ECOS_LLM="openai/small")["key"]
+    assert told(ECOS_LLM=MODEL, OPENAI_API_KEY=SECRET)["key"] == "ok set"
+    lacking = told(ECOS_LLM=MODEL)["key"]
     assert lacking == "warn not set: name its file in ECOS_LLM_KEY_FILE, or set OPENAI_API_KEY"
-    own = told(ECOS_LLM="openai/small", ECOS_LLM_BASE_URL="http://localhost:8/v1")["key"]
+    own = told(ECOS_LLM=MODEL, ECOS_LLM_BASE_URL="http://localhost:8/v1")["key"]
     assert own == "skip not set; a server of your own may not need one"
 
 
@@ -115,7 +118,7 @@ def test_what_is_left_of_the_day_is_told() -> None:
 def test_an_interpreter_in_a_closed_folder_does_not_end_the_doctor(tmp_path: Path) -> None:
     os.seteuid(4242)
     try:
-        said = told(ECOS_CREW_PYTHON=str(tmp_path / "python"))
+        said = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=str(tmp_path / "python"))
     finally:
         os.seteuid(0)
 
