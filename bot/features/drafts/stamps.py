@@ -53,15 +53,21 @@ def stamp(item: IssueId, target: IssueId, state: State) -> str:
     if known is None or not may_know(state, item.repo, target.repo):
         return ""
     if item == target:
-        text = f"{known.title} {known.body}"
-    else:
-        ties = (
-            f"{link.relation} {link.source == item}"
-            for link in state.links_at(item)
-            if target in (link.source, link.target) and state.links[link].confirmed
-        )
-        text = f"{known.state} {known.title} {sorted(ties)}"
-        text += " not planned" if ending(item, state) is Why.NOT_PLANNED else ""
+        return text_stamp(known.title, known.body)
+    ties = (
+        f"{link.relation} {link.source == item}"
+        for link in state.links_at(item)
+        if target in (link.source, link.target) and state.links[link].confirmed
+    )
+    text = f"{known.state} {known.title} {sorted(ties)}"
+    return _digest(f"{text} not planned" if ending(item, state) is Why.NOT_PLANNED else text)
+
+
+def text_stamp(title: TextId | None, body: TextId | None) -> str:
+    return _digest(f"{title} {body}")
+
+
+def _digest(text: str) -> str:
     return sha256(text.encode()).hexdigest()[:16]
 
 

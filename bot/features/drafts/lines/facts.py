@@ -4,9 +4,13 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import ClassVar
 
+from bot.features.drafts.facts import Cited
+from bot.features.drafts.stamps import text_stamp
+from bot.features.drafts.table import OPEN, open_at
 from bot.frozen import dataclass, replace
 from bot.record.action import Action
 from bot.record.detail import Detail
+from bot.record.draft import Purpose
 from bot.record.fact import Fact, PlanEntry
 from bot.record.inbound import Actor, FeatureInbound
 from bot.record.kind import kind
@@ -175,6 +179,20 @@ def _read(branch: State, fact: LinesRead, index: Index, now: Instant) -> None:
     lines = lines_at(fact.item, branch)
     if lines.written is not None and lines.written.text == fact.text:
         _put(branch, fact.item, replace(lines, unread=False), index)
+        if lines.written.boxes and fact.item in branch.items:
+            _keep_splits(branch, lines.written, index)
+
+
+def _keep_splits(branch: State, edit: EditLines, index: Index) -> None:
+    """`--tick` changes only lines that have work, so an open split of the plan stays valid."""
+    item, title = edit.item, branch.items[edit.item].title
+    old, new = (Cited(item, text_stamp(title, body)) for body in (edit.over, edit.text))
+    for name in [*open_at(item, branch, Purpose.SPLIT)]:
+        draft = OPEN.of(branch)[name]
+        stands, cites = (
+            tuple(new if one == old else one for one in its) for its in (draft.stands, draft.cites)
+        )
+        OPEN.put(branch, name, replace(draft, stands=stands, cites=cites), index)
 
 
 def _set(branch: State, fact: TickingSet, index: Index, now: Instant) -> None:

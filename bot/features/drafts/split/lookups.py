@@ -80,12 +80,11 @@ _ADVICE = {
 
 
 def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
-    """The unticked entries of a plan that have no work. One that only groups others is none."""
+    """The unticked entries of a plan that have no work."""
     starts = {one.start for one in progress(item, audience.work).tasks if not one.ticked}
     source = audience.words(ENTRIES.of(audience.state)[item].text) if starts else None
     entries = outline(read(source), grammar(), WORDS_LIMIT) if source else ()
-    groups = {one.under for one in entries if one.ticked is not None}
-    return [one for place, one in enumerate(entries) if one.start in starts and place not in groups]
+    return [one for one in entries if one.start in starts]
 
 
 class Lookups(Passages):

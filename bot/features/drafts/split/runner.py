@@ -44,7 +44,7 @@ class CrewRunner(DraftRunner):
             finished = await self._found(name, partial(lookups.answer, made))
         if finished.proposal is not None:
             verified = await lookups.verified(finished.proposal, made)
-        self._briefed(name)  # raises if something was erased or hidden meanwhile
+        draft, _ = self._briefed(name)  # raises if something was erased or hidden meanwhile
         split = writer.made(made, finished, verified, self._audience(item))
         more = {*lookups.shown, *split.cites} - {one.item for one in draft.stands}
         flaws = (f"{one.key} {one.flaw}" for one in (verified.problems if verified else ()))

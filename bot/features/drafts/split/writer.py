@@ -1,11 +1,11 @@
 """Makes the text of a proposal: from a crew's answer, or else with one issue for each open line."""
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from bot.crews.brief import Brief
+from bot.crews.brief import WORDS_LIMIT, Brief
 from bot.crews.findings import counts
 from bot.crews.matching import alike
 from bot.crews.port import Finished
@@ -14,7 +14,8 @@ from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.split.texts import TEXTS, problem
-from bot.features.drafts.split.verify import Checked, Flaw, Problem, Verified, verify
+from bot.features.drafts.split.titles import title_of
+from bot.features.drafts.split.verify import MOST_NEEDS, Checked, Flaw, Problem, Verified, verify
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
@@ -23,7 +24,9 @@ from bot.record.draft import CrewFault, Engine
 from bot.state.feature_tables.plans import ENTRIES
 from bot.text.escape import quoted
 from bot.text.markdown.blocks import line_at
-from bot.text.plain import borrowed
+from bot.text.markdown.reader import read
+from bot.text.outline import EntryKind, outline
+from bot.text.relations import grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId
 
@@ -68,6 +71,7 @@ class _Writer:
         self._brief, self._audience, self._say = brief, audience, TEXTS[audience.language]
         entries = ENTRIES.of(audience.state).get(brief.target)
         self._source = (audience.words(entries.text) if entries else None) or ""
+        self._outline = outline(read(self._source), grammar(), WORDS_LIMIT)
         starts = defaultdict[str, list[int]](list)
         for line in open_lines(brief.target, audience):
             starts[line.words].append(line.start)
@@ -78,7 +82,8 @@ class _Writer:
         """A line whose words are like those of linked work comes last, and is not ticked."""
         similar = self._similar()
         lines = sorted(self._starts, key=similar.__contains__)[:MOST_ISSUES]
-        issues = tuple(self._issue_for(line, f"N{nth}") for nth, line in enumerate(lines, start=1))
+        keys = {self._starts[line]: f"N{nth}" for nth, line in enumerate(lines, start=1)}
+        issues = tuple(self._issue_for(line, keys) for line in lines)
         brief = replace(self._brief, text=self._source)
         verified = verify(Proposal(issues, ()), brief, self._audience, by_model=False)
         doubts = {one.key: similar[one.lines[0]] for one in issues if one.lines[0] in similar}
@@ -93,13 +98,29 @@ class _Writer:
         items = {one.id: one.item for one in work}
         return {line: items[one] for line, one in alike(replace(self._brief, work=work))}
 
-    def _issue_for(self, line: FactId, key: str) -> ProposedIssue:
-        audience, plan, words = self._audience, self._brief.target, self._words[line]
-        entries = (one for one in audience.work.entries(plan) if one.start == self._starts[line])
-        needs = tuple(str(audience.short(one)) for entry in entries for one in entry.requires)
-        body = str(self._say.line_body(words=_shown(words)))
-        repository = str(audience.repository(plan.repo))
-        return ProposedIssue(key, repository, borrowed(words), body, (), needs, "", (line,))
+    def _issue_for(self, line: FactId, keys: Mapping[int, str]) -> ProposedIssue:
+        """``keys``: by the starts of the proposed lines. A line waits for those that are nested in it.
+
+        Its title begins with the line that it is nested in; with its heading, if another line has the same words.
+        """
+        audience, plan, start = self._audience, self._brief.target, self._starts[line]
+        place, own = next(one for one in enumerate(self._outline) if one[1].start == start)
+        nested = [one.start for one in self._outline if one.under == place]
+        entries = audience.work.entries(plan)
+        items = [item for one in entries if one.start == start for item in one.requires]
+        steps = (item for one in entries if one.start in nested for item in one.items)
+        items += filter(audience.work.is_open, steps)
+        needs = (*filter(None, map(keys.get, nested)), *map(str, map(audience.short, items)))
+        above = None if own.under is None else self._outline[own.under]
+        if above and above.kind is not EntryKind.TASK:
+            above = above if Counter(self._words.values())[own.words] > 1 else None
+        body = self._say.line_body(
+            words=_shown(own.words), above=_shown(above.words) if above else ""
+        )
+        title, repository = title_of(own, above, self._source), str(audience.repository(plan.repo))
+        return ProposedIssue(
+            keys[start], repository, title, str(body), (), needs[:MOST_NEEDS], "", (line,)
+        )
 
     def text(self, verified: Verified, signature: Markdown, doubts: Mapping[str, IssueId]) -> Made:
         """``doubts``: for the key of an issue, existing work that may be the same."""

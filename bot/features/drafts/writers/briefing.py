@@ -4,6 +4,7 @@ Pure. Everything in it may be read by all readers of the draft (P6), and only co
 """
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
 from bot.features.drafts.stamps import WORK_LIMIT, work_of
@@ -12,8 +13,9 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import Purpose
 from bot.record.link import Link
 from bot.record.observed import AppSeen
+from bot.state.feature_tables.plans import ENTRIES
 from bot.text.markdown.reader import read
-from bot.text.outline import Entry, EntryKind, outline
+from bot.text.outline import Counts, Entry, EntryKind, outline
 from bot.text.plain import plain
 from bot.text.section import without_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
@@ -59,6 +61,13 @@ def brief(
     kept = linked[: min(WORK_LIMIT, FACT_LIMIT - min(len(entries), THEORY_LIMIT))]
     ids = {one: FactId(f"W{place}") for place, one in enumerate(kept, start=1)}
     planned = entries[:THEORY_LIMIT]
+    if purpose is not Purpose.UPDATES:  # it quotes each statement with its box
+        planned = tuple(map(_as_counted, planned))
+    work = _work_of_lines(item, without_sections(words or ""), audience)
+    theory = (
+        _theory(place, entry, ids, (*_named(entry, audience), *work.get(entry.start, ())))
+        for place, entry in enumerate(planned, start=1)
+    )
     return Brief(
         purpose,
         item,
@@ -66,28 +75,42 @@ def brief(
         plain(audience.title_words(item) or "", WORDS_LIMIT),
         where.visibility,
         audience.language,
-        tuple(_theory(place, entry, ids, audience) for place, entry in enumerate(planned, start=1)),
+        tuple(theory),
         tuple(_work(id_, one, item, audience) for one, id_ in ids.items()),
         omitted=len(entries) - len(planned) + len(linked) - len(kept),
     )
 
 
-def _theory(place: int, entry: Entry, ids: Known, audience: Audience) -> TheoryFact:
+def _as_counted(entry: Entry) -> Entry:
+    """An entry that is no work, such as one under "Out of scope", is only a line."""
+    idle = entry.kind is EntryKind.TASK and entry.counts is Counts.NOWHERE
+    return replace(entry, kind=EntryKind.REFERENCE, ticked=None) if idle else entry
+
+
+def _work_of_lines(item: IssueId, text: str, audience: Audience) -> dict[int, tuple[IssueId, ...]]:
+    """By the starts of the entries in ``text``. It includes what a split filed for them."""
+    known = ENTRIES.of(audience.state).get(item)
+    if known is None or audience.words(known.text) != text:
+        return {}
+    return {one.start: one.items for one in audience.work.entries(item)}
+
+
+def _theory(place: int, entry: Entry, ids: Known, items: Sequence[IssueId]) -> TheoryFact:
     under = None if entry.under is None else FactId(f"T{entry.under + 1}")
     return TheoryFact(
         FactId(f"T{place}"),
         _KINDS[entry.kind],
         entry.words,
         entry.ticked,
-        tuple(dict.fromkeys(_referred(entry, ids, audience))),
+        tuple(dict.fromkeys(ids[one] for one in items if one in ids)),
         under,
     )
 
 
-def _referred(entry: Entry, ids: Known, audience: Audience) -> list[FactId]:
+def _named(entry: Entry, audience: Audience) -> list[IssueId]:
     state, where = audience.state, audience.where
     found = (name_lookup.look_up(mention, where, state) for mention in entry.mentions)
-    return [ids[item] for one in found if one is not None and (item := one[1]) in ids]
+    return [one[1] for one in found if one is not None]
 
 
 def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkFact:

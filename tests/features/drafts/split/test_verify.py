@@ -61,10 +61,10 @@ def changed(**changes: Any) -> Proposal:
     return Proposal((SECOND, replace(FIRST, **changes)), ())
 
 
-def test_open_lines_are_those_without_a_tick_an_item_or_lines_below(world: World) -> None:
+def test_open_lines_are_those_without_a_tick_or_an_item(world: World) -> None:
     lines = open_lines(world.plan, world.audience())
 
-    assert [one.words for one in lines] == ["Load tests", "Latency report"]
+    assert [one.words for one in lines] == ["Measurements", "Load tests", "Latency report"]
 
 
 def test_a_right_proposal_is_put_in_order_and_its_names_are_resolved(world: World) -> None:
