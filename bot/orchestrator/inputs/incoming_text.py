@@ -218,7 +218,10 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
         case PageListed():
             return tuple([one for due in page_parts.texts(inbound) for one in _again(due, known)])
         case CommentWritten():
-            body = () if inbound.imported else _body(inbound.item, inbound.item.author, known)
+            old = inbound.imported or (
+                inbound.source.sender.id == me and _is_replaced(inbound.item, known)
+            )
+            body = () if old else _body(inbound.item, inbound.item.author, known)
             return body + _comment(inbound, known, me)
         case CommentDeleted(_, item):
             return _body(item, item.author, known)
@@ -242,6 +245,11 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
             return _body(item, item.author, known)
         case _:
             return ()
+
+
+def _is_replaced(item: ItemSnapshot, known: State) -> bool:
+    """Whether ecos has edited the lines of this body. Its edit keeps the body's time, so times cannot tell."""
+    return any(one.planned and one.replaced == item.body for one in known.bodies.get(item.id, ()))
 
 
 def _again(due: TextDue, known: State) -> tuple[IncomingText, ...]:

@@ -72,7 +72,6 @@ def test_ticks_by_ecos_leave_a_split_valid(polls: bool) -> None:
     plan.say("split")
     plan.close(plan.first)
     plan.close(plan.second)
-    plan.settle()
     assert plan.now.count("[x]") == 2
 
     assert "N1 is filed as" in plan.say("approve")
