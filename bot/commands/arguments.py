@@ -162,7 +162,7 @@ class Filling:
             elif word.option:
                 options = [name for name, named in KEYWORDS.items() if named in self.slots]
                 raise self.refusal(MistakeKind.UNKNOWN_OPTION, word, likeness(word.text, options))
-            else:
+            elif not self.take_issue():
                 self._take_bare(word)
         if self.filled.tick:
             self.filled.purpose = Purpose.LINES
@@ -212,10 +212,16 @@ class Filling:
             self.filled.tick = True
         else:
             self.filled.stop = True
-        if self.filled.tick and (
-            self.filled.auto or self.filled.purpose not in (None, Purpose.LINES)
-        ):
+        if self.filled.tick and (self.filled.auto or self.filled.purpose):
             raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
+
+    def take_issue(self) -> bool:
+        """Whether the next word is an item that stands for ``--issue <item>``."""
+        bare = Slot.ISSUE in self.slots and Slot.TARGET not in self.slots
+        if bare and self.filled.issue is None and (item := self._item()):
+            self.filled.issue = item
+            return True
+        return False
 
     def _named_item(self, word: Word) -> Mention:
         item = self._item()

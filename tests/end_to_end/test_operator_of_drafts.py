@@ -118,7 +118,9 @@ async def test_a_split_from_the_terminal(tmp_path: Path, observer: Observer | No
         assert "approved draft" in await said(life, replica, "why", draft[1])
         assert "from the split of" in await said(life, replica, "why", f"WAZAA#{new.number}")
         await said(life, replica, "track", "WAZAA#29")
-        assert "Nothing to propose" in await said(life, replica, "split")
+        assert "Nothing to propose" in await said(life, replica, "split", "WAZAA#29")
+        code, out, _ = await ecos(life.environment, "split")
+        assert (code, "Write it as `ecos split " in out) == (1, True)
 
-        await said(life, replica, "undo", "split", "from", "WAZAA#29")
+        await said(life, replica, "undo", "split", "WAZAA#29")
         assert not life.world.store.issues[new].open

@@ -43,14 +43,14 @@ def test_a_mistake_quotes_what_was_typed(line: str, said: str) -> None:
 @pytest.mark.parametrize(
     ("line", "lacks"),
     [
-        ("link FLUENCE#1", "`from <item>`. Write it as `/ecos link <item> [as"),
-        ("unlink FLUENCE#1", "`from <item>`. Write it as `/ecos unlink <item>"),
-        ("confirm FLUENCE#1", "`from <item>`. Write it as `/ecos confirm <item>"),
-        ("link", "`<item>`. Write it as `/ecos link <item>"),
-        ("status", "`<item>`. Write it as `/ecos status [<item>]`."),
-        ("graph", "`<item>`. Write it as `/ecos graph"),
-        ("why", "`<item>`. Write it as `/ecos why"),
-        ("docs --link-theory", "`--issue <item>`. Write it as `/ecos docs --link-theory"),
+        ("link FLUENCE#1", "`from <item>`. Write it as `ecos link <item> [as"),
+        ("unlink FLUENCE#1", "`from <item>`. Write it as `ecos unlink <item>"),
+        ("confirm FLUENCE#1", "`from <item>`. Write it as `ecos confirm <item>"),
+        ("link", "`<item>`. Write it as `ecos link <item>"),
+        ("status", "`<item>`. Write it as `ecos status [<item>]`."),
+        ("graph", "`<item>`. Write it as `ecos graph"),
+        ("why", "`<item>`. Write it as `ecos why"),
+        ("docs --link-theory", "`--issue <item>`. Write it as `ecos docs --link-theory"),
     ],
 )
 def test_what_goes_without_saying_in_a_thread_is_asked_for(line: str, lacks: str) -> None:

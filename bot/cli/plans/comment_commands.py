@@ -80,7 +80,7 @@ def _command(row: CommandSpec[Any]) -> click.Command:
         *(_typed(one, ()) for one in row.natural if one.split()[1] == row.name),
         *(_typed(one, row.slots) for one in row.examples),
     )
-    examples = "\n".join(f"  {line}" for line in lines)
+    examples = "\n".join(f"  {line}" for line in dict.fromkeys(lines))
     command = click.Command(
         row.name,
         callback=pass_environment(run),

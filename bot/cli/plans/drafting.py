@@ -77,7 +77,8 @@ def show_reply(reply: Reply) -> None:
 def docs(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
     """``words`` begin with ``docs`` or ``split``. The bot's first answer is printed at once."""
     address(environment)  # raises if no bot runs, before anything is said
-    if _lacks_issue(environment, words) and (master := first_master(environment)):
+    lacking = words[0] == "docs" and _lacks_issue(environment, words)
+    if lacking and (master := first_master(environment)):
         words = (*words, "--issue", chosen(master))
     reply = send(environment, words)
     if (draft := _begun(environment, reply)) is None:

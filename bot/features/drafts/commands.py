@@ -30,6 +30,8 @@ def _read(filling: Filling) -> Research:
     domain = None
     while filling.at < len(filling.words):
         word = filling.words[filling.at]
+        if not word.option and filling.take_issue():
+            continue
         filling.at += 1
         match word.text.lower():
             case "papers-sync":

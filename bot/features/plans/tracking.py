@@ -32,6 +32,7 @@ from bot.state.repo_settings import masters_in_files
 from bot.text.mentions import Mention
 from bot.text.templates import Texts
 from bot.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
+from bot.work.plan import progress
 
 TEXTS = Texts(__file__)
 RIGHT = Permission.TRIAGE
@@ -131,7 +132,10 @@ def _render(message: TrackingReply, audience: Audience) -> str:
     adopted = adoption.adopted(message.item.repo, audience.state)
     name = audience.name(message.item)
     return TEXTS[audience.language].tracking(
-        name=name, outcome=message.outcome.value, adopted=adopted
+        name=name,
+        outcome=message.outcome.value,
+        adopted=adopted,
+        idle=not progress(message.item, audience.work).pieces,
     )
 
 

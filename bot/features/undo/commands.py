@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from operator import attrgetter
 from typing import ClassVar
 
-from bot.commands.arguments import Slot
+from bot.commands.arguments import Arguments, Slot
 from bot.commands.canonical import item, source_from
 from bot.commands.command import Command
 from bot.commands.row import CommandSpec, Group
@@ -82,6 +82,16 @@ class Undo(Command):
     source: Mention | None = None
 
 
+_OF_LINKS = (None, "link", "unlink", "label", "sub-issue", "dependency")
+
+
+def _built(filled: Arguments) -> Undo:
+    """Only a link has another item, so ``undo split api#7`` means ``from api#7``."""
+    if filled.what not in _OF_LINKS and filled.source is None:
+        return Undo(filled.what, source=filled.target)
+    return Undo(filled.what, filled.target, filled.source)
+
+
 ROWS = (
     CommandSpec(
         value=Undo,
@@ -89,7 +99,7 @@ ROWS = (
         permission=Permission.TRIAGE,
         acting=True,
         slots=(Slot.WHAT, Slot.TARGET, Slot.SOURCE),
-        build=lambda filled: Undo(filled.what, filled.target, filled.source),
+        build=_built,
         words=lambda command: (command.what, *item(command.target), *source_from(command.source)),
         usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|lines|split|sub-issue"
         "|dependency|adopt] [<item>] [from <item>]",

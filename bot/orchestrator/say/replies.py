@@ -317,14 +317,14 @@ def _mistake(noted: MistakeNoted, audience: Audience) -> str:
     words = audience.words(noted.words.text) if noted.words else None
     wrong = words[noted.words.start : noted.words.end] if words and noted.words else None
     row = row_named(noted.command) if noted.command else None
-    meant = noted.suggestion
+    meant, usage = noted.suggestion, row.usage if row else ""
     if wrong and noted.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
         meant = meant or nearest(wrong, audience)
     return say.mistake(
         kind=noted.kind.value,
         said=Markdown(quoted(wrong)) if wrong is not None else "",
         hint=say.did_you_mean(meant=meant) if meant else "",
-        form=say.form(usage=row.usage if row else ""),
+        form=say.form(usage=usage if audience.where else usage.removeprefix("/")),
         command=noted.command or "",
         suggestion=noted.suggestion or "",
         relations=Markdown(", ").join(Markdown("`{}`").format(one) for one in canonical_words()),

@@ -1,0 +1,28 @@
+"""The commands about drafts take their item in the same ways."""
+
+import pytest
+
+from bot.commands.catalogue import canonical
+from bot.commands.command import Mistake
+from bot.commands.parser import parse_line
+from bot.text.relations import grammar
+
+
+@pytest.mark.parametrize(
+    ("line", "meant"),
+    [
+        ("docs --lines acme/web#7", "docs --lines --issue acme/web#7"),
+        ("docs acme/web#7 --tick", "docs --tick --issue acme/web#7"),
+        ("research acme/web#7", "research --papers-sync --issue acme/web#7"),
+        ("undo split acme/web#7", "undo split from acme/web#7"),
+        ("undo link acme/web#7", "undo link acme/web#7"),
+        ("docs --lines acme/web#7 acme/web#8", None),
+        ("docs --lines --tick", None),
+        ("docs --tick --lines", None),
+    ],
+)
+def test_an_item_needs_no_option_and_no_flag_is_dropped(line: str, meant: str | None) -> None:
+    command = parse_line(line.split(), grammar())
+
+    found = None if isinstance(command, Mistake) else canonical(command).removeprefix("/ecos ")
+    assert found == meant
