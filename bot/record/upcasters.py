@@ -48,7 +48,13 @@ def _same(document: Document) -> Document:
 
 
 VERSIONS: Mapping[str, int] = {
-    "draft-asked": 2,
+    "draft-asked": 3,
+    "draft-failed": 2,
+    "draft-settled": 2,
+    "auto-update-refused": 2,
+    "drafted": 2,
+    "crew-reported": 2,
+    "work-refused": 2,
     "draft-ended": 2,
     "section-declined": 2,
     "rule-silenced": 2,
@@ -62,6 +68,13 @@ VERSIONS: Mapping[str, int] = {
 
 STEPS: Mapping[tuple[str, int], Step] = {
     ("draft-asked", 1): _same,
+    ("draft-asked", 2): _same,
+    ("draft-failed", 1): _same,
+    ("draft-settled", 1): _same,
+    ("auto-update-refused", 1): _same,
+    ("drafted", 1): _same,
+    ("crew-reported", 1): _same,
+    ("work-refused", 1): _same,
     ("draft-ended", 1): _same,
     ("section-declined", 1): _same,
     ("rule-silenced", 1): _same,

@@ -135,6 +135,24 @@ def test_an_old_entry_without_any_of_them_reads_the_same_at_once_and_step_by_ste
     assert codec.from_bytes(kind, old) == at_once
 
 
+@pytest.mark.parametrize(
+    ("kind", "released"),
+    [
+        ("draft-asked", 2),
+        ("draft-settled", 1),
+        ("draft-failed", 1),
+        ("auto-update-refused", 1),
+        ("crew-reported", 1),
+        ("drafted", 1),
+        ("work-refused", 1),
+    ],
+)
+def test_a_kind_with_new_values_of_an_enum_has_a_version_that_the_last_release_lacks(
+    kind: str, released: int
+) -> None:
+    assert codec.tag(filled(kinds.NOUNS[kind])).version > released
+
+
 def test_every_noun_has_a_name_and_no_two_share_one() -> None:
     closed = {noun for union in (Payload, Inbound) for noun in get_args(union)} - {*OPEN}
     assert closed <= {*NOUNS}
