@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Protocol
 
 from bot.crews.course import due, unfinished
+from bot.crews.llm.errors import TooLong
 from bot.crews.model_client import ModelClient, one_line
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
@@ -21,6 +22,8 @@ from bot.crews.wire import Start, Stopped, read_model, read_order, run_line
 from bot.record.draft import CrewFault, Spent
 from bot.system.own_process import after_fork
 from bot.system.places import make_home
+
+_FAULTS = {Exhausted: CrewFault.UNPAID, TooLong: CrewFault.TOO_LONG}
 
 
 class Channel(Protocol):
@@ -81,7 +84,7 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
             if client.spent.calls:  # no step says what they really cost
                 client.book(client.spent)
             cause = client.failure or error
-            fault = CrewFault.UNPAID if isinstance(cause, Exhausted) else CrewFault.UNANSWERED
+            fault = _FAULTS.get(type(cause), CrewFault.UNANSWERED)
             step = split.due(done) if job.brief.text else due(done)[0].name
             return Stopped(f"{step}: {one_line(cause, model)}", fault)
     return Stopped()

@@ -97,7 +97,8 @@ class ModelClient:
     takes_tools: bool = True
     reasons: bool = field(init=False)
     """The model reasons before it answers: it is asked without a temperature, and may use more tokens and time."""
-    _context: int = field(init=False)
+    context: int = field(init=False)
+    """In tokens: the setting, or less once the server has refused a prompt."""
     _strict_parameters: bool = field(init=False)
     _takes_schema: bool = field(init=False, default=True)
     _record: Tape | None = field(init=False)
@@ -105,7 +106,7 @@ class ModelClient:
 
     def __post_init__(self) -> None:
         self.reasons = self._strict_parameters = bool(_REASONING.fullmatch(self.model.name))
-        self._context = self.model.context
+        self.context = self.model.context
         self._record = Tape(Path(self.model.record)) if self.model.record else None
         self._replay = Tape(Path(self.model.replay)) if self.model.replay else None
 
@@ -118,8 +119,8 @@ class ModelClient:
         return self._fits(_tokens(json.dumps(text)) + beside)
 
     def _fits(self, tokens: int) -> bool:
-        least = min(self.model.longest_answer(reasons=self.reasons), self._context // 4)
-        return tokens + least <= self._context
+        least = min(self.model.longest_answer(reasons=self.reasons), self.context // 4)
+        return tokens + least <= self.context
 
     def answer(self, question: Question, ask: Ask) -> Answered:
         """The model's answer, without its thoughts. Raises :class:`Unanswered`."""
@@ -156,12 +157,12 @@ class ModelClient:
             if attempt == self.model.attempts and errors.status_of(outcome) == 500:
                 self._takes_schema = False  # a gateway may hide why its model failed
         return TooLong(
-            f"a prompt of about {tokens} tokens leaves no room for an answer in a context of {self._context}: "
+            f"a prompt of about {tokens} tokens leaves no room for an answer in a context of {self.context}: "
             "give the model a larger context, and set ECOS_LLM_CONTEXT to it"
         )
 
     def _request(self, question: Question, tokens: int) -> Request:
-        longest = min(self.model.longest_answer(reasons=self.reasons), self._context - tokens)
+        longest = min(self.model.longest_answer(reasons=self.reasons), self.context - tokens)
         return Request(
             question if self._takes_schema else replace(question, schema=None),
             longest,
@@ -183,7 +184,7 @@ class ModelClient:
         refusal = error.refusal if isinstance(error, _Refused) else errors.refusal_in(error)
         if refusal is Refusal.LENGTH:
             asked, named = tokens + request.answer_tokens, errors.context_in(error)
-            self._context = named if named and named < asked else asked // 2
+            self.context = named if named and named < asked else asked // 2
         elif refusal is Refusal.PARAMETERS and not self._strict_parameters:
             self.reasons = self._strict_parameters = True
         elif refusal is Refusal.TOOLS and request.question.tools:

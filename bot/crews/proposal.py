@@ -43,8 +43,11 @@ class LeftOut:
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
+    """``lines_read``: how many of the open lines the planner got, if the plan did not fit its context. ecos sets it."""
+
     issues: tuple[ProposedIssue, ...]
     left_out: tuple[LeftOut, ...]
+    lines_read: int | None = None
 
 
 class Lookup(StrEnum):

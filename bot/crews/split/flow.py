@@ -5,7 +5,7 @@ call, and can be held to a JSON schema, which would forbid calling tools.
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from threading import Lock
 from typing import Any, TypeVar, get_type_hints
@@ -18,6 +18,7 @@ from crewai.tools import BaseTool
 from pydantic import Field, PrivateAttr, create_model
 
 from bot.crews.brief import Brief
+from bot.crews.llm.errors import TooLong
 from bot.crews.llm.reading import answer_of
 from bot.crews.metered import metered
 from bot.crews.model_client import ModelClient
@@ -25,6 +26,7 @@ from bot.crews.port import Step
 from bot.crews.prompt_data import CLOSING, OPENING
 from bot.crews.proposal import MOST_ISSUES, TITLE_LIMIT, Lookup, Proposal, Question
 from bot.crews.split.course import Part, Review, due, json_text, name_of, proposed
+from bot.crews.split.excerpts import excerpts
 from bot.crews.strict_json import MalformedJson, noun_of
 
 ROUNDS = 6
@@ -84,7 +86,10 @@ def work(
 
 @dataclass(slots=True)
 class _Split:
-    """``looked_up``: the answers of tools. A run that goes on from an earlier one has none."""
+    """``looked_up``: the answers of tools. A run that goes on from an earlier one has none.
+
+    ``shown``: as much of ``brief`` as fits the model's context.
+    """
 
     brief: Brief
     done: list[Step]
@@ -93,17 +98,22 @@ class _Split:
     ask: Callable[[Question], str]
     looked_up: dict[Question, str] = field(default_factory=dict)
     turn: Lock = field(default_factory=Lock)
+    shown: Brief = field(init=False)
+
+    def __post_init__(self) -> None:
+        self._fit()
 
     def propose(self) -> None:
         if self.done:
             last = {
-                "proposal": proposed(self.done),
+                "proposal": self._proposal(),
                 "review": noun_of(Review, self.done[-1].answer),
             }
             proposal = self._answer(Part.PLANNER, Proposal, _PROMPTS["revision"], last)
         else:
             proposal = self._research()
-        self._step(Part.PLANNER, proposal)
+        read = None if self.shown == self.brief else len(self.shown.theory)
+        self._step(Part.PLANNER, replace(proposal, lines_read=read))
 
     def verify(self) -> None:
         """If the bot cannot check it now, it does so after the run."""
@@ -115,7 +125,7 @@ class _Split:
         self._step(Part.CHECK, review)
 
     def review(self) -> None:
-        review = self._answer(Part.CRITIC, Review, "", {"proposal": proposed(self.done)})
+        review = self._answer(Part.CRITIC, Review, "", {"proposal": self._proposal()})
         self._step(Part.CRITIC, review)
 
     def look_up(self, question: Question) -> str:
@@ -128,10 +138,32 @@ class _Split:
             self.looked_up[question] = answer
         return _block(answer)
 
+    def _fit(self) -> None:
+        """If nothing fits, the shortest excerpt is tried."""
+        lines = max(1, min(self._most_issues(), self.client.context // 4 // ISSUE_TOKENS))
+        for excerpt in excerpts(self.brief, lines):
+            self.shown = excerpt
+            if self.client.fits(self._description(Part.PLANNER, "", {}, ()), ROOM):
+                break
+
+    def _most_issues(self) -> int:
+        return min(MOST_ISSUES, max(1, self.client.model.answer_tokens // ISSUE_TOKENS))
+
+    def _proposal(self) -> dict[str, object]:
+        """The last one, as the planner wrote it."""
+        return {name: getattr(proposed(self.done), name) for name in _asked_for(Proposal)}
+
     def _research(self) -> Proposal:
         tools = [_tool(lookup, self.look_up) for lookup in _ARGUMENTS]
-        order = _PROMPTS["research"].format(rounds=ROUNDS)
-        text = self._run(Part.PLANNER, self._description(Part.PLANNER, order, {}, ()), tools)
+        order, tried = _PROMPTS["research"].format(rounds=ROUNDS), self.shown
+        try:
+            text = self._run(Part.PLANNER, self._description(Part.PLANNER, order, {}, ()), tools)
+        except Exception:
+            self._fit()  # the server may have said that its context is smaller
+            if self.shown == tried or not isinstance(self.client.failure, TooLong):
+                raise
+            self.looked_up.clear()
+            return self._research()
         try:
             return answer_of(Proposal, text)
         except MalformedJson as error:
@@ -149,7 +181,7 @@ class _Split:
         description = self._description(part, order, more, results)
         if not self.client.fits(description, ROOM // 3):
             description = self._description(part, order, more, ())
-        hints: dict[str, Any] = {name: (hint, ...) for name, hint in get_type_hints(kind).items()}
+        hints: dict[str, Any] = {name: (hint, ...) for name, hint in _asked_for(kind).items()}
         # Not output_pydantic, with which one wrong answer ends the run.
         schema = create_model(kind.__name__, **hints)
         text = self._run(part, description, (), response_model=schema, guardrail=guard)
@@ -178,7 +210,7 @@ class _Split:
     def _description(
         self, part: Part, order: str, more: dict[str, Any], results: Sequence[str]
     ) -> str:
-        brief = self.brief
+        brief = self.shown
         data = {
             "plan": {"item": brief.ref, "title": brief.title, "text": brief.text},
             "open_lines": {line.id: line.words for line in brief.theory},
@@ -187,7 +219,7 @@ class _Split:
                 for one in brief.work
             ],
         }
-        most = min(MOST_ISSUES, max(1, self.client.model.answer_tokens // ISSUE_TOKENS))
+        most = self._most_issues() if brief == self.brief else len(brief.theory)
         task = _PROMPTS[part]["description"].format(issues=most, title=TITLE_LIMIT)
         blocks = [task, _block(json_text(data))]
         blocks += ["What the planner looked up:", _block("\n".join(results))] if results else []
@@ -215,6 +247,11 @@ def _tool(lookup: Lookup, look_up: Callable[[Question], str]) -> _Tool:
     tool = _Tool(name=lookup.value, description=_PROMPTS["tools"][lookup], args_schema=schema)
     tool._look_up = look_up  # noqa: SLF001 pydantic's constructor takes no private attributes
     return tool
+
+
+def _asked_for(kind: type) -> dict[str, Any]:
+    """The fields of an answer that a model fills in, with their types."""
+    return {name: hint for name, hint in get_type_hints(kind).items() if name != "lines_read"}
 
 
 def _block(text: str) -> str:

@@ -35,7 +35,6 @@ from bot.features.drafts.messages import (
     SectionRemoved,
 )
 from bot.features.drafts.purposes import PURPOSES
-from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.texts import SplitNotBegun
 from bot.features.drafts.table import OPEN, SECTIONS, open_at
 from bot.orchestrator.inputs.command_answer import (
@@ -79,11 +78,9 @@ def _split(command: Split, speaker: Speaker, situation: Situation) -> Answer:
     item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return Answer(item)
-    known, last = situation.known.items[item], SPLITS.of(situation.known).get(item)
+    known = situation.known.items[item]
     if (known.kind, known.state) != (ItemKind.ISSUE, ItemState.OPEN):
-        return Answer(SplitNotBegun(underway=False))
-    if last is not None and last.underway:
-        return Answer(SplitNotBegun(underway=True))
+        return Answer(SplitNotBegun())
     return _docs(Docs(Purpose.SPLIT, command.issue), speaker, situation)
 
 

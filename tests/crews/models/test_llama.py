@@ -41,7 +41,9 @@ COMMANDS = (
     "docs --lines",
     "split",
 )
-FAILED = re.compile("because the (model gave no usable answer|budget for models is used up)")
+FAILED = re.compile(
+    "because the (model gave no usable answer|budget for models is used up|plan does not fit)"
+)
 NAMED = "the model `openai/smollm2`"
 """A text says either why the model's answer was not used, or that it was."""
 

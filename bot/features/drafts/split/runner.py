@@ -6,11 +6,13 @@ from bot.crews import strict_json
 from bot.crews.port import Finished
 from bot.features.drafts.inbounds import BRIEF, CrewReported
 from bot.features.drafts.split import writer
+from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.lookups import Lookups
 from bot.features.drafts.stamps import stamped
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
+from bot.orchestrator.runtime.scheduler import Signal
 from bot.record.draft import CrewFault, Engine, Purpose
 from bot.vocabulary import DraftId
 
@@ -20,6 +22,14 @@ class CrewRunner(DraftRunner):
 
     def _writes(self, purpose: Purpose) -> bool:
         return purpose is Purpose.SPLIT or super()._writes(purpose)
+
+    def _watch(self) -> Signal:
+        return self._context.watch(SPLITS.of, super()._watch())
+
+    def _may_begin(self, draft: Draft) -> bool:
+        """While the last split is being filed or undone, it is not known which lines have work."""
+        last = SPLITS.of(self._context.state).get(draft.item)
+        return not (draft.purpose is Purpose.SPLIT and last and last.underway)
 
     async def _draft(self, name: DraftId) -> None:
         draft = self._open(name)
@@ -39,7 +49,7 @@ class CrewRunner(DraftRunner):
             stands = (*plan, *stamped((one.item for one in first.work), item, context.state))
             await self._log(name, item, BRIEF, strict_json.brief_text(first), stands)
         draft, made = self._briefed(name)
-        finished, verified = Finished((), Engine.TEMPLATE), None
+        finished, verified = Finished((), Engine.TEMPLATE, fault=CrewFault.UNAPPROVED), None
         if made.text:
             finished = await self._found(name, partial(lookups.answer, made))
         if finished.proposal is not None:

@@ -36,11 +36,9 @@ class SplitRefused(Message):
 
 @kind("split-not-begun")
 class SplitNotBegun(Message):
-    """``underway``: the last split is still being filed or undone. Otherwise the item is no open issue."""
+    """The item is no open issue."""
 
     failed: ClassVar[bool] = True
-
-    underway: bool
 
 
 @kind("split-undoing")
@@ -106,10 +104,7 @@ def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
 
 WORDINGS = (
     MessageRenderer(SplitRefused, _refused),
-    MessageRenderer(
-        SplitNotBegun,
-        lambda message, audience: TEXTS[audience.language].not_begun(underway=message.underway),
-    ),
+    MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
     MessageRenderer(
         SplitUndoing,
         lambda message, audience: TEXTS[audience.language].undoing(draft=message.draft),

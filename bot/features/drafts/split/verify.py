@@ -145,6 +145,7 @@ def verify(
         if line.id not in covered
     )
     meant = {line for one in proposal.issues for line in one.lines}
+    meant |= {one.id for one in brief.theory[proposal.lines_read :] if proposal.lines_read}
     unexplained = (one.line for one in left_out if by_model and not (one.why or one.line in meant))
     problems += (Problem(line, Flaw.UNCOVERED) for line in unexplained)
     return Verified(issues, left_out, tuple(dict.fromkeys(problems)))
@@ -319,14 +320,21 @@ class _Verifier:
         return {one.rstrip(f"{TRAIL}`>") for one in _ADDRESS.findall(self._plan)}
 
     def _cites_known(self, text: str, prose: str, there: Audience) -> bool:
-        """Whether each reference means the same known item in the proposal and in the filed issue."""
+        """Whether each reference means the same known item in the proposal and in the filed issue.
+
+        An unknown one is allowed if the plan has it too: it may be an upstream item, or a name such as PKCS#11.
+        """
         grammar = _grammar(self._audience)
-        found = [one.mention for line in read(text).lines for one in sightings(line, text, grammar)]
-        written = [read_reference(one, 0, grammar) for one in _REFERENCE.findall(prose)]
-        return all(
-            one and (item := _item(one, self._audience)) and item == _item(one, there)
-            for one in (*found, *written)
-        )
+        found = (one.mention for line in read(text).lines for one in sightings(line, text, grammar))
+        cited: dict[str, Mention | None] = {text[one.start : one.end]: one for one in found}
+        cited |= {one: read_reference(one, 0, grammar) for one in _REFERENCE.findall(prose)}
+        for words, mention in cited.items():
+            item, filed = (mention and _item(mention, one) for one in (self._audience, there))
+            if item != filed or not (
+                item or re.search(rf"{re.escape(words)}(?![0-9])", self._plan)
+            ):
+                return False
+        return True
 
     def _hidden(self, there: Audience) -> Iterator[RepositorySnapshot]:
         for repo, one in self._state.repositories.items():

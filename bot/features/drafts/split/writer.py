@@ -53,17 +53,18 @@ def made(brief: Brief, finished: Finished, verified: Verified | None, audience: 
     writer, fault = _Writer(brief, audience), finished.fault
     say = TEXTS[audience.language]
     if verified is not None:
-        found = writer.text(verified, say.by_model(model=finished.model), {})
-        if found.text is not None or not (verified.problems or verified.issues):
+        read = finished.proposal.lines_read if finished.proposal else None
+        remarks = (say.by_model(model=finished.model), *([say.in_part(count=read)] if read else ()))
+        found = writer.text(verified, "\n\n".join(remarks), {})
+        if found.text is not None or not (verified.problems or verified.issues or read):
             return replace(found, engine=Engine.CREW)
         if not brief.theory and all(one.flaw is Flaw.DUPLICATE for one in verified.problems):
             return replace(found, engine=Engine.CREW)
-        fault = CrewFault.UNANSWERED
+        fault = CrewFault.TOO_LONG if read and not verified.problems else CrewFault.UNANSWERED
     if fault is CrewFault.ABSENT and not brief.theory:
         fault = None
     why = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
-    signature = say.by_lines(why=why or "", unreadable=not brief.text)
-    return replace(writer.of_lines(signature), fault=fault)
+    return replace(writer.of_lines(say.by_lines(why=why or "")), fault=fault)
 
 
 class _Writer:
@@ -107,9 +108,8 @@ class _Writer:
         place, own = next(one for one in enumerate(self._outline) if one[1].start == start)
         nested = [one.start for one in self._outline if one.under == place]
         entries = audience.work.entries(plan)
-        items = [item for one in entries if one.start == start for item in one.requires]
         steps = (item for one in entries if one.start in nested for item in one.items)
-        items += filter(audience.work.is_open, steps)
+        items = filter(audience.work.is_open, steps)
         needs = (*filter(None, map(keys.get, nested)), *map(str, map(audience.short, items)))
         above = None if own.under is None else self._outline[own.under]
         if above and above.kind is not EntryKind.TASK:
@@ -122,10 +122,18 @@ class _Writer:
             keys[start], repository, title, str(body), (), needs[:MOST_NEEDS], "", (line,)
         )
 
-    def text(self, verified: Verified, signature: Markdown, doubts: Mapping[str, IssueId]) -> Made:
+    def _with_requirements(self, one: Checked) -> Checked:
+        """It also waits for what its lines require."""
+        audience, starts = self._audience, {*map(self._starts.get, one.issue.lines)}
+        entries = (it for it in audience.work.entries(self._brief.target) if it.start in starts)
+        more = sorted({item for entry in entries for item in entry.requires} - {*one.waits_for})
+        issue = replace(one.issue, needs=(*one.issue.needs, *map(str, map(audience.short, more))))
+        return replace(one, issue=issue, waits_for=(*one.waits_for, *more))
+
+    def text(self, verified: Verified, signature: str, doubts: Mapping[str, IssueId]) -> Made:
         """``doubts``: for the key of an issue, existing work that may be the same."""
-        issues, problems = [*verified.issues], [*verified.problems]
-        for one in verified.issues:
+        issues, problems = [*map(self._with_requirements, verified.issues)], [*verified.problems]
+        for one in tuple(issues):
             written = self._written(one, issues)
             shown = f"{comment.row(written, ticked=True)}\n\n{self._block(one, issues, {})}"
             if flaw_of(shown) is not None:  # it would make each edit of the proposal invalid

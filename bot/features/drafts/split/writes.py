@@ -8,7 +8,7 @@ from bot.features.drafts.split.facts import SPLITS, Split, change
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import destinations
 from bot.frozen import dataclass
-from bot.github.objects import Comment, Item, actor, parse
+from bot.github.objects import Comment, MarkedIssue, actor, label_names, parse
 from bot.github.own.seal import seal_in
 from bot.github.port import Call
 from bot.github.writes.classify import Success, ask, ask_all, failure
@@ -29,6 +29,7 @@ from bot.state.feature_tables.holds import HOLDS
 from bot.state.fold.receipts import Receipt
 from bot.state.model import State
 from bot.state.pending import Pending
+from bot.state.repo_settings import label_of
 from bot.state.views import ref_of
 from bot.text.section import without_sections
 from bot.text.skills import skill_in
@@ -62,14 +63,15 @@ class PartClosed(Ended):
 
 @dataclass(frozen=True, slots=True)
 class Filed:
-    """An issue as ecos filed it."""
+    """An issue as ecos filed it. ``labels``: all that ecos may have given it, case-folded."""
 
     number: int
     title: str
+    labels: frozenset[str]
 
 
-class _Issue(Item):
-    assignees: tuple[object, ...] | None = None
+class _Issue(MarkedIssue):
+    milestone: object = None
 
 
 def _split(action: FilePart | ClosePart, state: State) -> Split | None:
@@ -118,17 +120,22 @@ def _to_file(task: Task, action: FilePart, audience: Audience) -> Task:
 def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
     split = _split(action, audience.state)
     part, there = split.part(action.key) if split else None, _in_repository(task, action, audience)
-    if part is None or part.item is None or not isinstance(there.plan, NewIssue):
+    if split is None or part is None or part.item is None or not isinstance(there.plan, NewIssue):
         return task
-    if part.item.repo != part.repo or _is_worked_on(part.item, audience):
+    if part.item.repo != part.repo or _is_worked_on(part.item, split, audience):
         return task
-    return replace(there, plan=Filed(part.item.number, there.plan.title))
+    blocked = label_of(audience.state, part.repo) or ""
+    labels = frozenset(one.casefold() for one in (*there.plan.labels, blocked))
+    return replace(there, plan=Filed(part.item.number, there.plan.title, labels))
 
 
-def _is_worked_on(item: IssueId, audience: Audience) -> bool:
+def _is_worked_on(item: IssueId, split: Split, audience: Audience) -> bool:
+    """Also if an item outside the split relies on it."""
     state, near = audience.state, audience.work.near(item)
     held = any(item in table.of(state) for table in (LAPSES, *HOLDS))
-    return held or taken(item, state) is not None or bool(near.parts or near.closed_by)
+    relying = {*near.parts, *near.closed_by, *near.served_by, *near.needed_by, *near.duplicates}
+    others = relying - {one.item for one in split.parts}
+    return held or taken(item, state) is not None or bool(others)
 
 
 async def _close(task: Task) -> Result:
@@ -146,7 +153,9 @@ async def _close(task: Task) -> Result:
     body = without_sections(issue.body)
     body = seal.removed() if (seal := seal_in(body)) else body
     written = signed(task.text or "", marker_of(body) or "")
-    if issue.assignees or issue.title != task.plan.title or not same_body(body, written):
+    labelled = any(one.casefold() not in task.plan.labels for one in label_names(issue.labels))
+    triaged = labelled or issue.assignees or issue.milestone or issue.state_reason == "reopened"
+    if triaged or issue.title != task.plan.title or not same_body(body, written):
         return Performed(seen.status, already=True)
     touches = await ask_all(task, Call(task.installation, "GET", f"{path}/comments"), _touches)
     if not isinstance(touches, Success):

@@ -7,6 +7,7 @@ from bot.features.drafts.inbounds import CrewReported, NotesRead
 from bot.features.drafts.table import OPEN, Draft
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import CrewFault, Engine, PapersChecked, Purpose
@@ -37,18 +38,26 @@ class DraftWriter(FeatureWorker):
 
     async def run(self) -> None:
         """Start a coroutine for each draft that was asked for."""
-        asked = self._context.watch(OPEN.of)
+        asked = self._watch()
         while True:
             drafts = OPEN.of(self._context.state)
             for name in sorted(self._writers.keys() - drafts.keys()):
                 self._writers.pop(name)()  # its job may still wait for a worker
             for name in sorted(drafts):
-                if self._open(name) and name not in self._writers:
+                draft = self._open(name)
+                if draft and name not in self._writers and self._may_begin(draft):
                     writer = self._context.scheduler.start(
                         self._write(name), persistent=self.persistent
                     )
                     self._writers[name] = writer.cancel
             await asked.wait()
+
+    def _watch(self) -> Signal:
+        """It is set whenever a draft may be able to begin."""
+        return self._context.watch(OPEN.of)
+
+    def _may_begin(self, draft: Draft) -> bool:
+        return True
 
     def dismiss(self) -> None:
         """Cancel all drafts in progress."""

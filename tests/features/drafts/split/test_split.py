@@ -142,6 +142,31 @@ def test_undo_closes_what_nobody_touched_and_its_lines_are_open_again() -> None:
 
 
 @long
+def test_undo_leaves_what_was_labelled_reopened_or_linked() -> None:
+    world = proposed("".join(f"- [ ] Task {name}\n" for name in "abcde"))
+    world.change(("skills:\nneeds:\nlines: 5", "skills: Go\nneeds: N4\nlines: 5"))
+    world.tell("/ecos approve")
+    world.act(acts.AddLabel("anna", WAZAA, 32, "urgent"))
+    world.act(acts.CloseIssue("anna", WAZAA, 33))
+    world.act(acts.ReopenIssue("anna", WAZAA, 33))
+    world.tell("/ecos link WAZAA#34 as depends-on", where="FLUENCE#20")
+
+    world.tell("/ecos undo split")
+
+    assert [one.open for one in world.filed()] == [True, True, True, False, False]
+
+
+@long
+def test_the_numbers_of_filed_issues_can_be_added_to_their_lines() -> None:
+    world = proposed()
+    for command in ("approve", "docs --lines", "approve"):
+        world.tell(f"/ecos {command}")
+
+    assert "- [ ] Alerts on slow agents (#34)\n" in world.text(HERE)
+    assert world.counts() == (5, 1)
+
+
+@long
 @pytest.mark.parametrize(
     ("old", "new", "reply"),
     [
@@ -190,6 +215,23 @@ def test_a_changed_plan_a_pull_request_and_a_plan_without_lines_get_no_issues() 
     assert "Without a language model" in world.tell("/ecos split")
     assert "Only an open issue" in world.tell("/ecos split WAZAA#30")
     assert not world.filed()
+
+
+@long
+def test_a_split_that_is_asked_for_with_an_approval_waits_for_its_issues() -> None:
+    world = proposed()
+
+    assert "Nothing to propose" in world.tell("/ecos approve\n/ecos split")
+    assert len(world.filed()) == 3
+
+
+@long
+def test_a_line_may_cite_what_ecos_does_not_know() -> None:
+    lines = ["Support PKCS#11", "Fix the crash, see rust-lang/rust#123", "Retry (see #999)"]
+    world = proposed("".join(f"- [ ] {line}\n" for line in lines))
+    world.tell("/ecos approve")
+
+    assert [one.title for one in world.filed()] == lines
 
 
 @long
@@ -266,7 +308,7 @@ def test_an_outsiders_plan_reaches_no_crew() -> None:
 
     text = world.tell("/ecos split", where=plan)
 
-    assert "No model may read this plan" in text
+    assert "no model may read this plan" in text
     assert not world.jobs
 
 
@@ -326,12 +368,12 @@ BODY = "Run many agents.\n\n- It prints the rate of `a < b`."
 FIRST = ProposedIssue("N1", "flu", "Measure load", BODY, (), (), "how fast agents", (FactId("T1"),))
 
 
-def answered(finished: Finished) -> World:
+def answered(finished: Finished, plan: str = PLAN) -> World:
     def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
         return (), finished
 
     world = World(Course(crew=crew))
-    world.rewrite("anna", HERE, PLAN)
+    world.rewrite("anna", HERE, plan)
     world.tell("/ecos split")
     return world
 
@@ -352,6 +394,23 @@ def test_a_models_proposal_names_the_model_and_what_is_left_out() -> None:
     world.tell("/ecos approve")
     (new,) = world.filed()
     assert world.text(world.written(new.at)).startswith(f"{BODY}\n\n---\nPart of gerivdb/{HERE}.")
+
+
+@long
+def test_an_issue_waits_for_what_its_line_requires_even_if_the_model_forgets_it() -> None:
+    proposal = Proposal((replace(FIRST, lines=(FactId("T2"),)),), ())
+    world = answered(Finished((), Engine.CREW, proposal=proposal))
+    world.tell("/ecos approve")
+
+    assert ("FLUENCE#21", "depends-on", "FLUENCE#20") in world.links()
+
+
+@long
+def test_a_plan_that_no_model_may_read_is_not_called_complete() -> None:
+    world = World()
+    plan = world.open("stranger", "WAZAA", "A wish", "Sell gift cards.")
+
+    assert "/ecos approve-text" in world.tell("/ecos split", where=plan)
 
 
 @long

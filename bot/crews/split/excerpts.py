@@ -1,0 +1,36 @@
+"""Shortens a plan that does not fit the model's context. The next split takes the lines that this one leaves."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+
+from bot.crews.brief import Brief
+
+SHORTEST = 500
+"""Code points of the plan's text that are never cut."""
+
+_HEADING = re.compile(r"^(?=#{1,6}[ \t])", re.MULTILINE)
+_WORD = re.compile(r"[^\W_]+")
+_FIRST = 6
+"""A line is found by its first words, since it may be cut or wrapped."""
+
+
+def excerpts(brief: Brief, lines: int) -> Iterator[Brief]:
+    """``brief``; then only its first open ``lines`` and their sections, with less and less text and linked work.
+
+    A plan without open lines is not shortened, since each split would get the same part of it.
+    """
+    yield brief
+    if not brief.theory:
+        return
+    theory, work = brief.theory[:lines], brief.work
+    wanted = [{*_WORD.findall(one.words)[:_FIRST]} for one in theory]
+    opening, *sections = _HEADING.split(brief.text)
+    rows = ((one, [{*_WORD.findall(row)} for row in one.splitlines()]) for one in sections)
+    kept = (one for one, its in rows if any(line <= row for line in wanted for row in its))
+    text = "".join((opening, *kept)) or brief.text
+    while True:
+        yield replace(brief, theory=theory, work=work, text=text)
+        if len(text) <= SHORTEST and not work:
+            return
+        text, work = text[: max(SHORTEST, len(text) // 2)], work[: len(work) // 2]
