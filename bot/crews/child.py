@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Protocol
 
 from bot.crews.course import due, unfinished
-from bot.crews.llm.errors import TooLong
+from bot.crews.llm.errors import TooLong, fault_of
 from bot.crews.model_client import ModelClient, one_line
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
@@ -22,8 +22,6 @@ from bot.crews.wire import Start, Stopped, read_model, read_order, run_line
 from bot.record.draft import CrewFault, Spent
 from bot.system.own_process import after_fork
 from bot.system.places import make_home
-
-_FAULTS = {Exhausted: CrewFault.UNPAID, TooLong: CrewFault.TOO_LONG}
 
 
 class Channel(Protocol):
@@ -61,6 +59,12 @@ def _book(channel: Channel, spent: Spent) -> None:
     _ask(channel, spent)
 
 
+def _fault(cause: Exception, *, of_call: bool) -> CrewFault:
+    if isinstance(cause, Exhausted):
+        return CrewFault.UNPAID
+    return fault_of(cause) if of_call or isinstance(cause, TooLong) else CrewFault.UNANSWERED
+
+
 def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
     from bot.crews import crewai_runner  # noqa: PLC0415 the supervisor imports this file without CrewAI
     from bot.crews.split import flow  # noqa: PLC0415
@@ -84,7 +88,7 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
             if client.spent.calls:  # no step says what they really cost
                 client.book(client.spent)
             cause = client.failure or error
-            fault = _FAULTS.get(type(cause), CrewFault.UNANSWERED)
+            fault = _fault(cause, of_call=client.failure is not None)
             step = split.due(done) if job.brief.text else due(done)[0].name
             return Stopped(f"{step}: {one_line(cause, model)}", fault)
     return Stopped()

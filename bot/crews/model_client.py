@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.crews.llm import errors
-from bot.crews.llm.errors import CallFailed, Refusal, TooLong
+from bot.crews.llm.errors import Busy, CallFailed, Refusal, TooLong
 from bot.crews.llm.reading import without_thoughts
 from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import Model
@@ -201,7 +201,7 @@ class ModelClient:
         asked = errors.retry_after(error)
         left = self.budget.left.millis
         if asked and 1000 * asked >= left:
-            return CallFailed(
+            return Busy(
                 f"the provider asks to wait {asked:.0f} s, and the budget has {left // 1000} s left"
             )
         start = self.clock()

@@ -29,7 +29,7 @@ def test_an_error_that_quotes_the_key_is_told_without_it(asking: Home, provider:
     finished = asking.run(job())
 
     assert provider.keys >= {f"Bearer {KEY}"}
-    assert finished.fault is CrewFault.UNANSWERED
+    assert finished.fault is CrewFault.DENIED
     assert f"no access with {HIDDEN}" in str(finished.trouble)
     assert KEY not in str(finished.trouble)
 

@@ -49,6 +49,15 @@ LIMITED = b'{"error": {"message": "Rate limit reached: too many requests"}}'
 """CrewAI asks again when an error has such words."""
 
 
+FAULTS = {
+    "InternalServerError": CrewFault.BUSY,
+    "RateLimitError": CrewFault.BUSY,
+    "AuthenticationError": CrewFault.DENIED,
+    "AttributeError": CrewFault.NO_API,
+    "": CrewFault.NO_API,
+}
+
+
 @pytest.mark.parametrize(
     ("behaviour", "told", "calls"),
     [
@@ -82,7 +91,7 @@ def test_a_provider_that_fails_leaves_the_titles(
     finished = asking.run(job())
 
     assert finished.engine is Engine.TEMPLATE
-    assert finished.fault is CrewFault.UNANSWERED
+    assert finished.fault is FAULTS.get(told.removeprefix("matching: "), CrewFault.UNANSWERED)
     assert finished.trouble is not None
     assert told in finished.trouble
     assert "\n" not in finished.trouble
@@ -101,6 +110,7 @@ def test_a_call_that_hangs_is_given_up_and_tried_again(
 
     assert finished.engine is Engine.TEMPLATE
     assert "time" in str(finished.trouble).lower()
+    assert finished.fault is CrewFault.TIMEOUT
     assert len(provider.asked) == 2
 
 

@@ -12,6 +12,7 @@ from bot.system.clock import wall_clock
 from bot.text.section import section_in
 from bot.vocabulary import IssueId
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
+from tests.crews.provider import Provider, Reply
 from tests.end_to_end.process import ecos, until
 
 pytestmark = pytest.mark.anyio
@@ -124,3 +125,25 @@ async def test_a_split_from_the_terminal(tmp_path: Path, observer: Observer | No
 
         await said(life, replica, "undo", "split", "WAZAA#29")
         assert not life.world.store.issues[new].open
+
+
+@pytest.mark.long
+async def test_the_terminal_says_why_the_model_failed(tmp_path: Path) -> None:
+    with Provider(lambda _: Reply(401, b"{}")) as provider:
+        async with sandbox(tmp_path) as life:
+            life.environment.update(provider.environment)
+            async with lived_in(life) as replica:
+                life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
+                life.box.touched()
+                await settled(life, replica)
+                await said(life, replica, "link", "WAZAA#29", "part-of", "from", "FLUENCE#21")
+                for words in (("docs", "--link-theory"), ("docs", "--lines"), ("split",)):
+                    provider.asked.clear()
+                    _, out, _ = await ecos(life.environment, *words, "WAZAA#29")
+                    assert out.count("ECOS_LLM_KEY_FILE") == 1, out
+                    assert "AuthenticationError" in out
+
+                story = await said(life, replica, "why", re.findall("[0-9a-f]{8}", out)[0])
+                assert re.findall("calls of the model: ([0-9]+)", story) == [
+                    f"{len(provider.asked)}"
+                ]

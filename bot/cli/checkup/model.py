@@ -6,10 +6,11 @@ from dataclasses import replace
 from bot.cli.checkup.finding import Finding, ok, warn
 from bot.crews.answers import matched
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.crews.port import Job, Step
+from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
-from bot.record.draft import Purpose
+from bot.features.drafts.texts import why_failed
+from bot.record.draft import CrewFault, Purpose
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import (
     DraftId,
@@ -54,8 +55,12 @@ def asked(settings: CrewSettings, about: str, name: str) -> Finding:
     model = replace(settings.model, attempts=1, record=None)
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
         step = runner.run(_first_step(replace(settings, model=model, background=False)))
-    if isinstance(step, str):
-        return warn(about, f"{name} gave no usable answer to a small question: {step}")
+    if isinstance(step, Finished):
+        why, error = (
+            why_failed(step.fault or CrewFault.UNANSWERED),
+            str(step.trouble).removeprefix("matching: "),
+        )
+        return warn(about, f"{name} failed a small question: {why}. The error: {error}")
     took = f"in {step.spent.millis / 1000:.1f} s"
     if matched(step.answer) != {_RIGHT}:
         return warn(
@@ -64,7 +69,7 @@ def asked(settings: CrewSettings, about: str, name: str) -> Finding:
     return ok(about, f"{name} answered a small question correctly {took}")
 
 
-async def _first_step(settings: CrewSettings) -> Step | str:
+async def _first_step(settings: CrewSettings) -> Step | Finished:
     """The matcher's answer, or why there is none. The run is stopped before the reviewer's call."""
     pool, steps = CrewPool(settings), list[Step]()
 
@@ -78,4 +83,4 @@ async def _first_step(settings: CrewSettings) -> Step | str:
         await asyncio.wait({run})
     finally:
         await pool.close()
-    return steps[0] if steps else str(run.result().trouble).removeprefix("matching: ")
+    return steps[0] if steps else run.result()

@@ -18,9 +18,11 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.commands.parser import parse_line
 from bot.config.messaging import CREWS
 from bot.errors import Outage, UserMistake
+from bot.features.drafts.inbounds import CrewReported
 from bot.features.drafts.messages import DraftingConfirmed
 from bot.features.drafts.research.bibliography import TEXTS
 from bot.features.drafts.research.references import references, unread
+from bot.features.drafts.texts import why_failed
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import LIST_JOBS
@@ -34,6 +36,7 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
 from bot.state.repo_settings import masters_in_order
 from bot.state.views import ref_of
+from bot.text.escape import quoted
 from bot.text.section import section_in, without_sections
 from bot.vocabulary import Language
 
@@ -98,7 +101,21 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
         reply["message"] = replies.reply(messages, ledger.audience())
     if (proposal := section_in(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _outcome(SyncOutcome.PROPOSED, draft)}
+    if isinstance(report[0], CrewReported):
+        reply["message"] = "\n\n".join((*_failure(report[0], reply), reply["message"]))
     return {**reply, "ok": not any(message.failed for message in messages)}
+
+
+def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
+    """Why the model was not used, unless ``reply`` says so; and the error, which only the operator may read."""
+    if (
+        report.body
+        and report.fault
+        and (why := why_failed(report.fault)) not in reply.get("text", "")
+    ):
+        yield f"This draft was made without the model, because {why}."
+    if report.trouble:
+        yield f"The error: {quoted(report.trouble, len(report.trouble))}"
 
 
 def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:

@@ -6,6 +6,8 @@ from email.utils import parsedate_to_datetime
 from enum import StrEnum
 from math import isfinite
 
+from bot.record.draft import CrewFault
+
 
 class CallFailed(Exception):
     """A failure in ecos's own words: the message is one line for people."""
@@ -13,6 +15,10 @@ class CallFailed(Exception):
 
 class TooLong(CallFailed):
     """The prompt does not fit the model's context. A shorter one may."""
+
+
+class Busy(CallFailed):
+    """The server asks for a longer wait than the budget allows."""
 
 
 class Refusal(StrEnum):
@@ -33,6 +39,8 @@ _WORDS = {
     Refusal.TOOLS: r"\btools\b|tool[ _-](?:call|choice|use)|function[ _]?call",
     Refusal.SCHEMA: r"response_format|schema|grammar|structured output",
 }
+_UNREADABLE = {"AttributeError", "JSONDecodeError"}
+"""What the clients of providers raise for a web page, or for invalid JSON."""
 _CONTEXT = re.compile(
     r"(?:context (?:length|size|window)(?: is| of only| of)?|n_ctx['\"]?:|tokens >) \(?([0-9]{3,9})\b",
     re.IGNORECASE,
@@ -69,6 +77,21 @@ def may_pass(error: BaseException) -> bool:
     return isinstance(error, ConnectionError | TimeoutError) or bool(
         names & {"APIConnectionError", "APITimeoutError"}
     )
+
+
+def fault_of(error: BaseException) -> CrewFault:
+    """Why a question had no answer. The drafts' macro ``why_failed`` says what to do about each."""
+    status, names = status_of(error), {type(one).__name__ for one in _causes(error)}
+    signs = {
+        CrewFault.TOO_LONG: isinstance(error, TooLong),
+        CrewFault.DENIED: status in (401, 403),
+        CrewFault.NOT_FOUND: status in (404, 405),
+        CrewFault.TIMEOUT: status in (408, 504) or names & {"APITimeoutError", "TimeoutError"},
+        CrewFault.BUSY: isinstance(error, Busy) or (status and may_pass(error)),
+        CrewFault.UNREACHABLE: may_pass(error),
+        CrewFault.NO_API: not isinstance(error, CallFailed) and names & _UNREADABLE,
+    }
+    return next((fault for fault, sign in signs.items() if sign), CrewFault.UNANSWERED)
 
 
 def retry_after(error: BaseException) -> float:

@@ -6,6 +6,8 @@ from bot.record.inbound import Actor, CrewInbound, FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
+VERIFIER = "verifier"
+"""The last step of a split, which ecos takes itself."""
 BRIEF = "brief"
 """The name of the first step."""
 

@@ -6,6 +6,7 @@ They are found by the facts that name the draft.
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import zip_longest
 
 from bot.crews import strict_json
 from bot.crews.brief import Brief
@@ -19,9 +20,10 @@ from bot.features.drafts.facts import (
     SectionEnded,
     SectionFact,
 )
-from bot.features.drafts.inbounds import BRIEF
+from bot.features.drafts.inbounds import BRIEF, VERIFIER
 from bot.features.drafts.sentences import SECTION_ENDS
 from bot.features.drafts.sentences import fact as spoken
+from bot.features.drafts.writers.draft_runner import CostBooked
 from bot.frozen import dataclass
 from bot.log.history import Reading
 from bot.orchestrator.say.log_text import LogText, Trace, Traced, when, who
@@ -44,12 +46,20 @@ class Moment:
     cause: str
     item: IssueId
     draft: DraftId | None
-    what: DraftFact | Done
+    what: DraftFact | CostBooked | Done
 
 
 def life_of_draft(draft: DraftId, history: Reading) -> tuple[Moment, ...]:
     """The events of ``draft`` in log order, with the request for its replacement; empty for an unknown name."""
-    return tuple(one for one in _moments(history) if one.draft == draft or _follows(one, draft))
+    life = [one for one in _moments(history) if one.draft == draft or _follows(one, draft)]
+    return tuple(one for one, then in zip_longest(life, life[1:]) if not _is_rebooked(one, then))
+
+
+def _is_rebooked(one: Moment, then: Moment | None) -> bool:
+    """A booking stands only if its calls led to no step."""
+    later = then.what if then else None
+    stepped = isinstance(later, CrewAnswered) and later.step != VERIFIER
+    return isinstance(one.what, CostBooked) and (stepped or isinstance(later, CostBooked))
 
 
 def drafts_of(item: IssueId, history: Reading) -> tuple[Moment, ...]:
@@ -94,7 +104,7 @@ def _moments(history: Reading) -> Iterator[Moment]:
 def _found(
     event: Event, decided: Decided, sections: Mapping[DraftId, Refresh], history: Reading
 ) -> Iterator[Moment]:
-    facts = [fact for fact in decided.facts if isinstance(fact, DraftFact)]
+    facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
     if not facts or not took_hold(event, life_of(decided.cause, history), history):
         return
     entry, cause = event.entry, decided.cause
@@ -126,7 +136,11 @@ def _named(subject: str, history: Reading, say: LogText) -> Traced | None:
 
 
 def _at(item: IssueId, history: Reading, say: LogText) -> Iterator[str]:
-    moments = [one for one in drafts_of(item, history) if not isinstance(one.what, CrewAnswered)]
+    moments = [
+        one
+        for one in drafts_of(item, history)
+        if not isinstance(one.what, CrewAnswered | CostBooked)
+    ]
     if moments:
         yield "\nIts drafts and its section (`ecos why DRAFT` shows each in full):\n"
     for one in moments:
@@ -168,6 +182,8 @@ class _Story:
                 )
             case CrewAnswered(draft, step):
                 return f"draft {draft}: {'its facts were frozen' if step == BRIEF else f'{step} answered'}"
+            case CostBooked(draft):
+                return f"draft {draft}: the model was asked, without a result"
             case fact:
                 return spoken(fact, self.say)
 
@@ -175,6 +191,10 @@ class _Story:
         match one.what:
             case DraftAsked(anew=True):
                 yield "because what the section rests on had changed"
+            case CostBooked(_, spent):
+                yield f"{_took(spent)}; a failed call counts at its highest possible cost"
+            case CrewAnswered(_, step, answer) if step == VERIFIER:
+                yield self.say.audience.words(answer) or "its findings are erased"
             case CrewAnswered(_, step, spent=spent):
                 yield _facts(brief) if step == BRIEF else _took(spent)
             case Drafted(trouble=str(trouble)):

@@ -18,10 +18,10 @@ from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.research import bibliography
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, is_theirs
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.record.draft import Purpose
+from bot.record.draft import CrewFault, Purpose
 from bot.text.section import with_section
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import DraftId, IssueId
+from bot.vocabulary import DraftId, IssueId, Language
 
 TEXTS = Texts(__file__)
 
@@ -124,6 +124,11 @@ def _kept_no_more(ended: AutoUpdateEnded, audience: Audience) -> str:
 
 def _no_bibliography(message: NoBibliography, audience: Audience) -> str:
     return bibliography.TEXTS[audience.language].outcome(outcome=message.outcome.value, draft="")
+
+
+def why_failed(fault: CrewFault) -> Markdown:
+    """For the terminal: the cause, and what to do about it."""
+    return TEXTS[Language.ENGLISH].why_failed(fault=fault.value)
 
 
 def _failed(message: DraftFailed, audience: Audience) -> str:

@@ -135,7 +135,10 @@ def test_a_model_that_finds_nothing_loses_no_similar_words(
 def test_retry_after_comes_through_crewai(asking: Home, provider: Provider) -> None:
     provider.behaviour = lambda _: error(429, "Rate limit reached", **{"Retry-After": "900"})
 
-    assert "the provider asks to wait 900 s" in str(asking.run(job()).trouble)
+    finished = asking.run(job())
+
+    assert "the provider asks to wait 900 s" in str(finished.trouble)
+    assert finished.fault is CrewFault.BUSY
     assert len(provider.asked) == 1
 
 
@@ -173,9 +176,10 @@ def test_the_demo_asks_the_model_of_the_environment(python: Path, provider: Prov
     [
         (said(matching(T2=["W1"])), r"ok openai/fake at \S+ answered a small question correctly"),
         (said(matching(T1=["W1"])), r"warn .* but wrongly: use a larger model"),
-        (error(401, "Wrong key sk-12345"), r"warn .* no usable answer .*Wrong key \(removed\)"),
+        (error(401, "Wrong key sk-12345"), r"warn .*ECOS_LLM_KEY_FILE.*Wrong key \(removed\)"),
+        (error(404, "Not Found"), r"warn .*no such model or address.*`/v1`"),
     ],
-    ids=["right", "wrong", "refused"],
+    ids=["right", "wrong", "refused", "not found"],
 )
 def test_the_doctor_asks_one_question(
     python: Path, provider: Provider, tmp_path: Path, reply: Reply, line: str

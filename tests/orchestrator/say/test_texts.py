@@ -77,6 +77,8 @@ STRINGS = {
     "QueueChanged.commit": "the hash of a commit",
     "QueueChanged.base": "the hash of a commit",
     "AutoUpdateEnded.lost": "an account's name",
+    "TickingChanged.lost": "an account's name",
+    "PartLinked.key": "N1 to N99",
     "HelpShown.topic": "a command's name",
     "MistakeNoted.command": "a command's name",
     "MistakeNoted.suggestion": "a word of ours: a right, a command, a repository",

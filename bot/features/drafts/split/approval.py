@@ -10,7 +10,7 @@ from bot.features.drafts.needs import approved_in
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.facts import SPLITS, Part, SplitApproved
 from bot.features.drafts.split.texts import Mistake, SplitRefused
-from bot.features.drafts.split.verify import verify
+from bot.features.drafts.split.verify import Flaw, Problem, item_named, verify
 from bot.features.drafts.stamps import stamp
 from bot.features.drafts.table import OPEN, Draft
 from bot.github import reader
@@ -23,6 +23,7 @@ from bot.record.detail import Detail
 from bot.record.draft import Purpose
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.text import Span
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
 from bot.text.markdown.blocks import line_at
@@ -85,17 +86,17 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
         words = (await asking.look(TextRequest(tuple(texts), (), grammar()))).contents
         if draft.body in words:
-            parts, mistakes = _parts(words[draft.body], draft.item, asked.state, words)
+            parts, mistakes = _parts(draft.body, draft.item, asked.state, words)
             by, writable = await _writable(sorted({one.repo for one in parts}), asked, asking)
             found.append(SplitRead(name, draft.body, parts, mistakes[:NAMED], by, writable))
     return tuple(found), ()
 
 
 def _parts(
-    text: str, plan: IssueId, state: State, words: Mapping[TextId, str]
+    version: TextId, plan: IssueId, state: State, words: Mapping[TextId, str]
 ) -> tuple[tuple[Part, ...], tuple[Mistake, ...]]:
     read, known, where = (
-        comment.read(text),
+        comment.read(words[version]),
         state.items[plan],
         state.repositories[plan.repo].snapshot,
     )
@@ -105,10 +106,21 @@ def _parts(
     brief = Brief(Purpose.SPLIT, *about, (), (), text=body)
     verified = verify(Proposal(tuple(_proposed(read)), ()), brief, audience, by_model=False)
     starts, written = _starts(plan, state, words), {one.key: one for one in read.issues}
+
+    def wrong(key: str, what: str, value: str) -> Mistake:
+        at = comment.place_of(value, key, words[version])
+        return Mistake(key, what, words=Span(version, at, at + len(value)) if at >= 0 else None)
+
+    def named(problem: Problem) -> list[Mistake]:
+        values = _values(problem, read, audience)
+        found = [wrong(problem.key, what, value) for what, value in values]
+        return found or [Mistake(problem.key, problem.flaw.value, problem.item)]
+
     mistakes = (
-        *(Mistake(key, "unreadable") for key in read.unreadable),
-        *(Mistake(one.key, one.flaw.value, one.item) for one in verified.problems),
-        *(Mistake(one.key, "lines") for one in read.issues if not starts.keys() >= {*one.lines}),
+        *(Mistake(key, "unreadable") for key in read.unreadable if key not in dict(read.strange)),
+        *(wrong(key, "field", line) for key, line in read.strange),
+        *(mistake for one in verified.problems for mistake in named(one)),
+        *(wrong(one.key, "lines", n) for one in read.issues for n in one.lines if n not in starts),
     )
     parts = tuple(
         Part(
@@ -122,6 +134,17 @@ def _parts(
         for one in verified.issues
     )
     return parts, mistakes
+
+
+def _values(problem: Problem, read: comment.Read, audience: Audience) -> Iterator[tuple[str, str]]:
+    """The values of fields that cause ``problem``, each with what is wrong."""
+    keys = {*read.unticked, *read.unreadable, *(one.key for one in read.issues)}
+    for issue in (one for one in read.issues if one.key == problem.key):
+        if problem.flaw is Flaw.REPOSITORY:
+            yield problem.flaw.value, issue.repository
+        elif problem.flaw is Flaw.UNKNOWN_ITEM:
+            unknown = (one for one in issue.needs if not (one in keys or item_named(one, audience)))
+            yield from (("needs", one) for one in unknown)
 
 
 def _proposed(read: comment.Read) -> Iterator[ProposedIssue]:

@@ -43,12 +43,14 @@ class Written:
 class Read:
     """``unticked``: the keys of the issues that are not wanted, also those whose line was deleted.
 
-    ``unreadable``: the keys of wanted issues that cannot be read; empty for a ticked line without a key.
+    ``unreadable``: the keys of wanted issues that cannot be read; empty for a ticked line without a key. ``strange``:
+    for such a key, the line of its block that is no field or repeats one.
     """
 
     issues: tuple[Written, ...]
     unticked: frozenset[str]
     unreadable: tuple[str, ...]
+    strange: tuple[tuple[str, str], ...] = ()
 
 
 def row(issue: Written, *, ticked: bool) -> str:
@@ -60,6 +62,16 @@ def block(issue: Written, remarks: Sequence[str], language: Language) -> str:
     fields = (f"{name}: {one}".strip() for name, one in zip(_FIELDS[language], values, strict=True))
     content = "\n".join((*fields, "", with_plain_ends(issue.body))).strip()
     return "\n\n".join((f"### {issue.key}", *remarks, fenced(content)))
+
+
+def field_names(language: Language) -> str:
+    return ", ".join(_FIELDS[language])
+
+
+def place_of(words: str, key: str, text: str) -> int:
+    """Where ``words`` are in the block of ``key``; -1 if they are not."""
+    heading = re.search(rf"^#+\s+{key}\b", text, re.MULTILINE)
+    return text.find(words, heading.end() if heading else 0) if words else -1
 
 
 def how_to_edit(say: Macros, language: Language) -> str:
@@ -84,9 +96,11 @@ def read(text: str) -> Read:
             else:
                 unreadable.append("")
     issues = {key: _issue(key, its, blocks.get(key, [])) for key, its in titles.items()}
-    unreadable += (key for key, issue in issues.items() if issue is None)
+    unreadable += (key for key, issue in issues.items() if not isinstance(issue, Written))
     unwanted = frozenset({*unticked, *blocks} - {"", *titles})
-    return Read(tuple(filter(None, issues.values())), unwanted, tuple(dict.fromkeys(unreadable)))
+    written = tuple(one for one in issues.values() if isinstance(one, Written))
+    strange = tuple((key, one) for key, one in issues.items() if isinstance(one, str))
+    return Read(written, unwanted, tuple(dict.fromkeys(unreadable)), strange)
 
 
 def _pieces(text: str) -> Iterator[str | list[str]]:
@@ -104,8 +118,8 @@ def _pieces(text: str) -> Iterator[str | list[str]]:
         yield inside
 
 
-def _issue(key: str, titles: list[str], blocks: list[list[str]]) -> Written | None:
-    """``None`` unless it has one line and one block. A fence inside the body makes two blocks."""
+def _issue(key: str, titles: list[str], blocks: list[list[str]]) -> Written | str | None:
+    """``None`` unless it has one line and one block; a fence inside the body makes two. Or a line that is no field."""
     if len(titles) != 1 or len(blocks) != 1:
         return None
     head, body = _cut(blocks[0])
@@ -114,7 +128,7 @@ def _issue(key: str, titles: list[str], blocks: list[list[str]]) -> Written | No
         name, colon, value = line.partition(":")
         place = _PLACES.get(name.strip().casefold())
         if not colon or place is None or place in fields:
-            return None
+            return line
         fields[place] = tuple(filter(None, map(str.strip, value.split(","))))
     repository, skills, needs, lines = (fields.get(place, ()) for place in range(4))
     title = quoted[2] if (quoted := _CODE.fullmatch(titles[0])) else titles[0]

@@ -25,6 +25,7 @@ from bot.record.payload import Received
 from bot.state.feature_tables.approvals import EDITS, Approval, TextApproved
 from bot.state.keys import item_key
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.vocabulary import DraftId, IssueId, Permission, Relation
 
 
@@ -61,7 +62,9 @@ def advanced(inbound: Inbound, situation: Situation) -> Decision:
     if split.undone:  # the lines of a closed issue are open again
         closed = filter(None, (one.item for one in split.parts if one.closed))
         facts += (LinkDeclined(Link(one, Relation.PART_OF, plan), split.undone) for one in closed)
-    report = SplitReported(split.draft, split.parts, inbound.undone)
+    report = SplitReported(
+        split.draft, split.parts, inbound.undone, plan not in masters(situation.known)
+    )
     return Decision((*facts, SplitEnded(plan))) + replying(plan, report, situation)
 
 
@@ -126,8 +129,11 @@ def _acts(item: IssueId, known: State) -> Iterator[Act]:
 
 
 def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
-    draft = SPLITS.of(situation.known)[act.item].draft
-    return Answer(SplitUndoing(draft), (SplitUndone(act.item, speaker.provenance),))
+    split = SPLITS.of(situation.known)[act.item]
+    filed = tuple(one.item for one in split.parts if one.item)
+    return Answer(
+        SplitUndoing(split.draft, act.item, filed), (SplitUndone(act.item, speaker.provenance),)
+    )
 
 
 NEEDS = Needs(_keys)

@@ -4,7 +4,7 @@ from functools import partial
 
 from bot.crews import strict_json
 from bot.crews.port import Finished
-from bot.features.drafts.inbounds import BRIEF, CrewReported
+from bot.features.drafts.inbounds import BRIEF, VERIFIER, CrewReported
 from bot.features.drafts.split import writer
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.lookups import Lookups
@@ -59,7 +59,13 @@ class CrewRunner(DraftRunner):
         more = {*lookups.shown, *split.cites} - {one.item for one in draft.stands}
         flaws = (f"{one.key} {one.flaw}" for one in (verified.problems if verified else ()))
         stands = (*draft.stands, *stamped(more, item, context.state))
-        await self._log(name, item, "verifier", ", ".join(flaws) or "no problems", stands)
+        await self._log(
+            name,
+            item,
+            VERIFIER,
+            ", ".join(flaws) or ("no problems" if verified else "no proposal of a model"),
+            stands,
+        )
         texts = () if split.text is None else (self._text(split.text, item),)
         report = CrewReported(
             name,

@@ -4,11 +4,14 @@ from collections.abc import Iterator
 from typing import ClassVar
 
 from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, TITLE_LIMIT
+from bot.features.drafts.split.comment import field_names
 from bot.features.drafts.split.facts import SPLITS, Part
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.record.text import Span
+from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import DraftId, IssueId
 
@@ -17,11 +20,12 @@ TEXTS = Texts(__file__)
 
 @dataclass(frozen=True, slots=True)
 class Mistake:
-    """``what``: an entry of the macro ``problem``. ``key``: the issue's, if it has one."""
+    """``what``: an entry of the macro ``problem``. ``key``: the issue's, if it has one. ``words``: the wrong value."""
 
     key: str
     what: str
     item: IssueId | None = None
+    words: Span | None = None
 
 
 @kind("split-refused")
@@ -43,25 +47,35 @@ class SplitNotBegun(Message):
 
 @kind("split-undoing")
 class SplitUndoing(Message):
+    """``filed``: the issues of the split of ``item`` so far."""
+
     draft: DraftId
+    item: IssueId
+    filed: tuple[IssueId, ...]
 
 
 @kind("split-reported")
 class SplitReported(Message):
-    """What became of each part."""
+    """What became of each part. ``untracked``: the plan is no master issue."""
 
     waits: ClassVar[bool] = True
 
     draft: DraftId
     parts: tuple[Part, ...]
     undone: bool = False
+    untracked: bool = False
 
 
-def problem(key: str, what: str, item: IssueId | None, audience: Audience) -> Markdown:
+def problem(
+    key: str, what: str, item: IssueId | None, audience: Audience, words: Span | None = None
+) -> Markdown:
+    text = audience.words(words.text) if words else None
     return TEXTS[audience.language].problem(
         key=key,
         what=what,
         name=audience.name(item) if item else "",
+        said=Markdown(quoted(text[words.start : words.end])) if words and text else "",
+        fields=field_names(audience.language),
         most=MOST_ISSUES,
         title=TITLE_LIMIT,
         body=BODY_LIMIT,
@@ -69,8 +83,15 @@ def problem(key: str, what: str, item: IssueId | None, audience: Audience) -> Ma
 
 
 def _refused(message: SplitRefused, audience: Audience) -> str:
-    rows = [problem(one.key, one.what, one.item, audience) for one in message.mistakes]
+    rows = [problem(one.key, one.what, one.item, audience, one.words) for one in message.mistakes]
     return TEXTS[audience.language].refused(draft=message.draft, rows=rows)
+
+
+def _undoing(message: SplitUndoing, audience: Audience) -> str:
+    names = Markdown(", ").join(map(audience.name, message.filed))
+    return TEXTS[audience.language].undoing(
+        draft=message.draft, names=names, name=audience.name(message.item)
+    )
 
 
 def _reported(message: SplitReported, audience: Audience) -> str:
@@ -84,7 +105,13 @@ def _reported(message: SplitReported, audience: Audience) -> str:
             rows.append(say.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked)))
         else:
             rows.append(say.unfiled_part(key=part.key, waits=not filed.issuperset(part.after)))
-    return say.reported(draft=message.draft, rows=rows, undone=message.undone, any=bool(filed))
+    return say.reported(
+        draft=message.draft,
+        rows=rows,
+        undone=message.undone,
+        any=bool(filed),
+        untracked=message.untracked,
+    )
 
 
 def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
@@ -105,9 +132,6 @@ def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
 WORDINGS = (
     MessageRenderer(SplitRefused, _refused),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
-    MessageRenderer(
-        SplitUndoing,
-        lambda message, audience: TEXTS[audience.language].undoing(draft=message.draft),
-    ),
+    MessageRenderer(SplitUndoing, _undoing),
     MessageRenderer(SplitReported, _reported),
 )

@@ -145,7 +145,8 @@ class DraftRunner(DraftWriter):
         if draft.purpose is Purpose.LINES:
             signature = theory.signature(TEXTS[made.language], finished)
             if (edits := proposal(made, finished.pairs, signature, audience)) is None:
-                raise NoDraft(CrewFault.EMPTY)
+                failed = None if finished.pairs else finished.fault  # a model might have found work
+                raise NoDraft(failed or CrewFault.EMPTY, finished.trouble)
             return edits
         found = findings(made, finished.pairs, guessed=finished.engine is Engine.TEMPLATE)
         if not found:

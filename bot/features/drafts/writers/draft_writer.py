@@ -19,8 +19,8 @@ from bot.vocabulary import DraftId, IssueId
 class NoDraft(Exception):
     """The draft cannot be made."""
 
-    def __init__(self, fault: CrewFault) -> None:
-        self.fault = fault
+    def __init__(self, fault: CrewFault, trouble: str | None = None) -> None:
+        self.fault, self.trouble = fault, trouble
 
 
 class DraftWriter(FeatureWorker):
@@ -69,7 +69,7 @@ class DraftWriter(FeatureWorker):
         try:
             await self._draft(name)
         except NoDraft as failed:
-            await self._end(name, failed.fault)
+            await self._end(name, failed.fault, failed.trouble)
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
             await self._end(name, CrewFault.BROKEN)
@@ -78,10 +78,12 @@ class DraftWriter(FeatureWorker):
         """Make the text and report it, or raise NoDraft."""
         raise NotImplementedError
 
-    async def _end(self, name: DraftId, why: CrewFault) -> None:
+    async def _end(self, name: DraftId, why: CrewFault, trouble: str | None = None) -> None:
         draft = self._open(name)
         if draft is not None:
-            none = CrewReported(name, draft.item, Engine.TEMPLATE, None, None, fault=why)
+            none = CrewReported(
+                name, draft.item, Engine.TEMPLATE, None, None, trouble=trouble, fault=why
+            )
             await self._report(none)
 
     async def _report(

@@ -87,3 +87,17 @@ def test_the_comparison_knows_filed_issues_and_what_is_out_of_scope() -> None:
     (row,) = (one for one in text.splitlines() if "Alerts on slow agents" in one)
     assert row.endswith("32) is still open.")
     assert "Mobile app" not in text
+
+
+def test_replies_say_what_follows_for_a_plan_that_is_no_master_issue() -> None:
+    world = proposed()
+    assert "/ecos track" not in world.tell("/ecos approve")
+    plan = world.open("anna", "WAZAA", "Shop", "- [ ] Sell gift cards")
+    world.tell("/ecos split", where=plan)
+
+    assert "`/ecos track` makes it one" in world.tell("/ecos approve", where=plan)
+    world.tell("/ecos track", where=plan)
+    world.tell("/ecos undo split", where=plan)
+    said = "\n".join(world.said(plan))
+    assert "It gets a roll-up." in said
+    assert "issues/36)) that nobody has touched. A reply in" in said

@@ -170,14 +170,16 @@ def test_the_numbers_of_filed_issues_can_be_added_to_their_lines() -> None:
 @pytest.mark.parametrize(
     ("old", "new", "reply"),
     [
-        ("repository: WAZAA", "repository: Nowhere", "N1: Its repository must be"),
-        ("repository: WAZAA", "repository: Vault", "N1: Its repository must be"),
+        ("repository: WAZAA", "repository: Nowhere", "N1, `Nowhere`: Its repository must be"),
+        ("repository: WAZAA", "repository: Vault", "N1, `Vault`: Its repository must be"),
         ("needs:\n", "needs: N1\n", "N1: Its dependencies form a cycle"),
-        ("needs:\n", "needs: WAZAA#999\n", "N1: It needs or cites something unknown"),
-        ("needs:\n", "neds: N2\n", "N1: I cannot read it"),
+        ("needs:\n", "needs: WAZAA#999\n", "N1, `WAZAA#999`: That is neither a key"),
+        ("needs:\n", "needs: N2, #30, N9\n", ":\n\n- N1, `N9`: That is neither a key"),
+        ("Do this line", "See WAZAA#999. Do this line", "N1: It needs or cites something unknown"),
+        ("needs:\n", "neds: N2\n", "N1, `neds: N2`: That is no field"),
         ("Do this line", "```\ncode\n```\nDo this line", "N1: I cannot read it"),
         ("Do this line", "Ask @rita. Do this line", "N1: It would notify somebody"),
-        ("lines: 4", "lines: 1", "N1: Its lines must be"),
+        ("lines: 4", "lines: 1", "N1, `1`: Its lines must be"),
         ("- [x] N1", "- [x] One more\n- [x] N1", "A ticked line must begin with a key"),
     ],
 )
