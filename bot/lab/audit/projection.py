@@ -189,7 +189,9 @@ def _bodies(view: _View) -> Iterator[str]:
     """The bodies at the end: people's text as it is, the App's sections compared like its comments."""
     for place, bodies in view.evidence.journal.bodies.items():
         if not view.gone(place):
-            yield f"body of {view.item(place)}: {_neutral(theirs(bodies[-1].text))!r}"
+            text = theirs(bodies[-1].text)
+            text = _MARKER.sub("", text) if place in view.evidence.journal.filed else text
+            yield f"body of {view.item(place)}: {_neutral(text)!r}"
             section = standing_section(place, view.evidence)
             if section is not None:
                 yield f"section in {view.item(place)}: {_lines(section)}"
