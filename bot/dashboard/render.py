@@ -11,6 +11,9 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
 from bot.dashboard.page import Data, NotFound, Page
+from bot.dashboard.translation import Translations
+from bot.vocabulary import Language
+from bot.work.texts import TEXTS
 
 _HERE = Path(__file__).parent
 _TYPES = {".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
@@ -27,6 +30,7 @@ class Frame:
     login: str
     csrf: str
     sign_in: str
+    language: Language
     version: str = ""
     incomplete: bool = False
     live: bool = False
@@ -57,19 +61,28 @@ def static(name: str) -> Response:
     return Response(_files()[name], headers=kept, media_type=_TYPES[Path(name).suffix])
 
 
-TEMPLATES = Environment(
-    loader=FileSystemLoader(_HERE / "templates"),
-    autoescape=True,
-    undefined=StrictUndefined,
-    trim_blocks=True,
-    lstrip_blocks=True,
-    auto_reload=False,
-)
-TEMPLATES.globals.update(asset=_asset, key=_key)
+@cache
+def templates(language: Language) -> Environment:
+    environment = Environment(
+        loader=FileSystemLoader(_HERE / "templates"),
+        autoescape=True,
+        undefined=StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+        auto_reload=False,
+        extensions=["jinja2.ext.i18n"],
+    )
+    translations = Translations(language)
+    environment.install_gettext_translations(translations, newstyle=True)  # type: ignore[attr-defined]
+    environment.policies["ext.i18n.trimmed"] = True
+    environment.globals.update(asset=_asset, key=_key)
+    environment.filters["translated"] = translations.gettext
+    environment.filters["status_word"] = lambda status: str(TEXTS[language].status(value=status))
+    return environment
 
 
 def as_html(template: str, data: Data, frame: Frame, status: int = 200) -> Response:
-    text = TEMPLATES.get_template(template).render(data, frame=frame)
+    text = templates(frame.language).get_template(template).render(data, frame=frame)
     kind = _TYPES.get(Path(template).suffix)
     return HTMLResponse(text.encode(errors="replace"), status, media_type=kind)
 

@@ -192,6 +192,7 @@ class Dashboard:
             csrf=self.cookies.csrf(visit.id) if visit else "",
             sign_in=self.settings.client_id
             and f"/sign-in?{urlencode({'next': _address(http, path)})}",
+            language=self.parts.state.policy.language,
         )
 
 

@@ -5,8 +5,9 @@ const address = location.pathname + location.search;
 const main = () => document.getElementById("main");
 let source, retry;
 
-function tell(text) {
+function tell(state) {
   const status = document.getElementById("live");
+  const text = status.dataset[state];
   if (status.textContent !== text) status.textContent = text;
 }
 
@@ -35,7 +36,7 @@ function refresh() {
 }
 
 function failed() {
-  tell("Not connected: this page may be out of date");
+  tell("off");
   source.close();
   clearTimeout(retry);
   retry = setTimeout(connect, 5000 + 5000 * Math.random());
@@ -47,7 +48,7 @@ function connect() {
   if (document.hidden) return;
   source = new EventSource(address);
   source.onmessage = ({ data }) => {
-    tell("Live");
+    tell("on");
     if (data !== main().dataset.version) refresh();
   };
   source.onerror = () => {

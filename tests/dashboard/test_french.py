@@ -1,0 +1,57 @@
+"""Every text of the dashboard exists in French, with the same placeholders."""
+
+import ast
+import re
+import tomllib
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from bot.dashboard import translation
+from bot.dashboard.render import templates
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import policy
+
+FOLDER = Path(translation.__file__).parent
+
+
+def marked() -> Iterator[list[str]]:
+    """Each text that is marked for translation, with its plural if it has one."""
+    environment: Any = templates(Language.ENGLISH)
+    for file in (FOLDER / "templates").rglob("*.*"):
+        for _, _, found in environment.extract_translations(file.read_text("utf-8")):
+            if forms := [one for one in ([found] if isinstance(found, str) else found) if one]:
+                yield forms
+    for file in FOLDER.rglob("*.py"):
+        for node in ast.walk(ast.parse(file.read_text("utf-8"))):
+            if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "message":
+                yield [ast.literal_eval(node.args[0])]
+
+
+def placeholders(text: str) -> set[str]:
+    return set(re.findall(r"%\(\w+\)s|%%|%", text)) - {"%(num)s"}
+
+
+def test_each_text_has_its_translation_and_none_is_left_over() -> None:
+    texts, french = {forms[0]: forms for forms in marked()}, translation.french()
+    assert sorted(texts.keys() - french.keys()) == []
+    assert sorted(french.keys() - texts.keys()) == []
+    for text, forms in texts.items():
+        words = french[text] if isinstance(french[text], list) else [french[text]]
+        assert list(map(placeholders, words)) == list(map(placeholders, forms)), text
+
+
+def test_no_text_is_translated_twice() -> None:
+    files = (FOLDER / "french").glob("*.toml")
+    counts = Counter(text for file in files for text in tomllib.loads(file.read_text("utf-8")))
+    assert [text for text, count in counts.items() if count > 1] == []
+
+
+def test_the_policy_chooses_the_language() -> None:
+    page = Visitor(AgentHarness(policy=policy(language="fr"))).html("/")
+    assert '<html lang="fr">' in page
+    assert "Aller au contenu" in page
+    assert "Skip to content" in Visitor(AgentHarness()).html("/")
