@@ -134,6 +134,7 @@ READERS = [
     read_repositories,
     read_installation,
     reader.read_collaborators,
+    reader.read_descriptions,
     selected,
     comment.read_shown,
 ]

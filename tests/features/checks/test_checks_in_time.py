@@ -218,9 +218,11 @@ def test_so_is_each_check_of_the_release_in_the_demo() -> None:
     harness = ReplicaHarness(policy=policy(checks="gate"), store=store)
     harness.wait(3_600_000)
     names: Names = {}
+    waived: dict[str, set[str]] = {}
     for act in story.acts[begin:]:
         names, _ = play(harness.world, act, names, harness.now)
         harness.wait(IN_TIME)
-        waived = {"Sessions#402": {"Sessions#9"}} if act.label == "waiver" else {}
+        if act.label == "waiver":
+            waived["Sessions#402"] = {"Sessions#9"}
         assert wrong(harness.world, waived) == {}, f"after line {act.line}"
         harness.wait(PAUSE)
