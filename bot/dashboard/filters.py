@@ -1,0 +1,138 @@
+"""The filters in a page's address, and which items pass them. ``templates/filters.html`` has their form."""
+
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import asdict, dataclass, fields
+
+from bot.dashboard.page import Data
+from bot.dashboard.translation import message
+from bot.errors import UserMistake
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.approvals import has_label
+from bot.state.feature_tables.claims import marked, taken
+from bot.state.model import State
+from bot.text.relations import unaccented
+from bot.text.skills import label_digest
+from bot.vocabulary import IssueId, ItemKind, RepoId
+from bot.work.status import Status
+
+LONGEST, MOST_WORDS = 300, 20
+STATUSES = tuple(one.value for one in reversed(Status))
+_NUMBER = re.compile(r"(?:([\w./-]*)#)?([0-9]{1,11})")
+_ADDRESS = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?")
+
+
+def searchable(text: str) -> str:
+    """``text`` without case and accents."""
+    return unaccented(text).casefold().replace("œ", "oe").replace("\u2019", "'")
+
+
+@dataclass(frozen=True, slots=True)
+class Term:
+    """A word of a search. It finds the titles that contain it, and the items that it ``names``."""
+
+    word: str
+    names: frozenset[IssueId]
+
+
+@dataclass(frozen=True, slots=True)
+class Filters:
+    """An empty one lets all items pass. It is false if all are empty, and can be part of a cache's key."""
+
+    q: str = ""
+    repository: str = ""
+    label: str = ""
+    status: str = ""
+    worker: str = ""
+
+    @classmethod
+    def of(cls, query: Mapping[str, str]) -> "Filters":
+        """Raises UserMistake."""
+        found = cls(*(" ".join(query.get(one.name, "").split()) for one in fields(cls)))
+        if len(found.q.split()) > MOST_WORDS or any(
+            len(one) > LONGEST for one in found.query.values()
+        ):
+            raise UserMistake(message("This search is too long. Use fewer words."))
+        if found.status not in ("", *STATUSES):
+            raise UserMistake(
+                message(
+                    "The status must be ready, in progress, in review, blocked, on hold, dropped or done."
+                )
+            )
+        return found
+
+    def __bool__(self) -> bool:
+        return bool(self.query)
+
+    @property
+    def query(self) -> dict[str, str]:
+        """For links that keep the filters."""
+        return {name: value for name, value in asdict(self).items() if value}
+
+    def data(self, audience: Audience) -> Data:
+        """For the macro ``bar``."""
+        known = audience.state.repositories
+        names = sorted((str(one.snapshot.name) for one in known.values()), key=str.casefold)
+        chosen = self.repositories(audience.state) if self.repository else ()
+        full = str(known[min(chosen)].snapshot.name) if len(chosen) == 1 else self.repository
+        return {
+            **asdict(self),
+            "repository": full,
+            "query": self.query,
+            "repositories": names,
+            "statuses": [*STATUSES],
+        }
+
+    def repositories(self, state: State) -> frozenset[RepoId]:
+        """Those whose items may pass."""
+        return _named(self.repository, state)
+
+    def terms(self, state: State) -> list[Term]:
+        return [Term(one, _items(one, state)) for one in dict.fromkeys(searchable(self.q).split())]
+
+    def passes(self, audience: Audience) -> Callable[[IssueId], bool]:
+        """The test for an item. An item that the audience does not know fails, unless there is no filter."""
+        if not self:
+            return lambda _: True
+        state, label = audience.state, label_digest(self.label)
+        repos, terms = self.repositories(state), self.terms(state)
+        worker = self.worker.removeprefix("@").casefold()
+
+        def has_terms(item: IssueId) -> bool:
+            title = searchable(audience.title_words(item) or "")
+            return all(one.word in title or item in one.names for one in terms)
+
+        return lambda item: (
+            item.repo in repos
+            and item in state.items
+            and (not self.label or has_label(item, label, state))
+            and (not self.worker or worker in _workers(item, state))
+            and (not self.status or audience.work.status(item) == self.status)
+            and (not terms or has_terms(item))
+        )
+
+
+def _named(name: str, state: State) -> frozenset[RepoId]:
+    """The repositories for ``api`` or ``acme/api``; all without a name."""
+    wanted = name.casefold()
+    return frozenset(
+        repo
+        for repo, one in state.repositories.items()
+        if wanted in ("", one.snapshot.name.name.casefold(), str(one.snapshot.name).casefold())
+    )
+
+
+def _items(word: str, state: State) -> frozenset[IssueId]:
+    """The items for ``12``, ``#12``, ``api#12``, ``acme/api#12``, or an address on GitHub."""
+    if (found := _NUMBER.fullmatch(word) or _ADDRESS.fullmatch(word)) is None:
+        return frozenset()
+    return frozenset(IssueId(repo, int(found[2])) for repo in _named(found[1] or "", state))
+
+
+def _workers(item: IssueId, state: State) -> set[str]:
+    """Whoever has taken it, its assignees, and the author of a pull request."""
+    known, held = state.items[item], taken(item, state)
+    names = [*marked(item, state).marks.assignees]
+    names += [held.by.removeprefix("@")] if held and held.by else []
+    names += [known.author.login] if known.kind is ItemKind.PULL_REQUEST else []
+    return {one.casefold() for one in names}
