@@ -1,19 +1,14 @@
 """The work of one master issue as data for pages. It counts as the roll-up does."""
 
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Sequence
 from dataclasses import asdict, replace
 from itertools import chain
 
-from markdown_it import MarkdownIt
-
 from bot.dashboard.forecast import forecast, trend
 from bot.dashboard.page import Data, Viewer, iso
-from bot.features.awareness.ranking import sentence, silenced_in, silencing
-from bot.features.awareness.signal import Signal
+from bot.features.awareness.ranking import silenced_in
 from bot.features.checks.findings import findings
 from bot.features.checks.verdict import report
-from bot.features.drafts.quoting import is_outdated
-from bot.features.drafts.table import OPEN
 from bot.features.rollup.data import picture
 from bot.state.feature_tables.claims import taken
 from bot.state.feature_tables.runs import RUNS, failing
@@ -135,45 +130,6 @@ class Plan:
                 for run in failing(state, pull)
             ],
         }
-
-
-def drafts(master: IssueId, viewer: Viewer) -> Iterator[Data]:
-    """Those that are proposed in the thread, and cite nothing that is hidden."""
-    audience = viewer.audience
-    here = [pair for pair in OPEN.of(audience.state).items() if pair[1].item == master]
-    for _, draft in sorted(here, key=lambda pair: (pair[1].at, pair[0])):
-        text = audience.words(draft.body) if draft.comment and draft.body else None
-        readable = all(audience.readable(one.item) for one in draft.cites)
-        if text and readable and not is_outdated(draft, audience.state, audience.words):
-            yield {
-                "purpose": draft.purpose.value,
-                "since": iso(draft.shown_at),
-                "text": "".join(_words(text)).strip(),
-                "url": f"{viewer.item(master)['url']}#issuecomment-{draft.comment}",
-            }
-
-
-def _words(markdown: str) -> Iterator[str]:
-    """The text without its marks and addresses, a line for each paragraph."""
-    for block in MarkdownIt().parse(markdown):
-        yield {"list_item_open": "• ", "fence": block.content}.get(block.type, "")
-        for one in block.children or ():
-            if one.type != "html_inline":
-                yield "\n" if one.tag == "br" else one.content
-        if block.children:
-            yield "\n"
-
-
-def signal_row(signal: Signal, viewer: Viewer, more: int = 0) -> Data:
-    untitled = replace(viewer.audience, words=lambda _: None)
-    return {
-        "rule": signal.rule.value,
-        "item": viewer.item(signal.item),
-        "text": str(sentence(signal, untitled, more)),
-        "since": iso(signal.since),
-        "evidence": _some(signal.evidence, viewer),
-        "silence": str(silencing(signal, viewer.audience)),
-    }
 
 
 def _some(items: Sequence[IssueId], viewer: Viewer, also: Container[IssueId] = ()) -> Data:

@@ -15,7 +15,7 @@ const SCREENS = {
   plan: [plan, "Progress of", "Without an issue"],
   gate: [gate, "Waits for FLUENCE#47", "Merging is blocked"],
   draft: [draft, "Plan and work disagree", "discards it"],
-  dashboard: [dashboard, "Needs a person", "with a chance of"],
+  dashboard: [dashboard, "Needs you", "likely by"],
 };
 
 async function checkScreen(name, width, [address, ...texts]) {

@@ -7,7 +7,7 @@ import pytest
 
 from bot.dashboard import cache
 from bot.dashboard.page import Data, Viewer
-from bot.dashboard.pages import masters
+from bot.dashboard.pages import home
 from tests.dashboard.test_masters import PAGE
 from tests.dashboard.visitor import Visitor, dashboard_of
 from tests.features.claims.harness import AgentHarness
@@ -57,7 +57,7 @@ def test_lists_and_history_evict_no_overview(
     monkeypatch.setattr(cache, "KEPT", 1)
     visitor = Visitor(harness)
     before = visitor.json("/")
-    monkeypatch.setattr(masters, "_overview", lambda _: {})
+    monkeypatch.setattr(home, "_overview", lambda _: {})
     for rest in ("/work?page=2", "?at=2001-01-01"):
         visitor.json(PAGE + rest)
     assert visitor.json("/") == before

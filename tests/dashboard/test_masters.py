@@ -50,7 +50,6 @@ def test_the_pages_show_the_plan_as_the_roll_up_does(harness: AgentHarness) -> N
 
     assert "1 of 4" in "".join(harness.shown(PLAN))
     assert "1 of 4" in visitor.html("/")
-    assert "1 draft to approve" in visitor.html("/")
     assert "1 of 5" in Visitor(harness, "anna").html("/")
     assert drawn(visitor) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
     assert [(one["from"], one["to"], one["critical"]) for one in page["graph"]["edges"]] == [

@@ -12,7 +12,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import show
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
-from bot.dashboard.pages import agents, masters
+from bot.dashboard.pages import agents, home, masters
 from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
@@ -46,7 +46,11 @@ async def serve(found: Opened, port: int, path: str) -> None:
     parts = _Stored(absent, absent, absent, found.pages, found=found)
     settings = DashboardSettings(port, LOOPBACK, open=Open.EVERYTHING)
     dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
-    dashboard.pages = (*masters.PAGES, replace(agents.PAGES[0], menu=None))  # a plan links to it
+    dashboard.pages = (
+        *home.PAGES,
+        *masters.PAGES,
+        replace(agents.PAGES[0], menu=None),  # a plan links to it
+    )
     server = Server(dashboard)
     with listen(LOOPBACK, port, PORT) as listening:
         answering = asyncio.create_task(server.serve(sockets=[listening]))

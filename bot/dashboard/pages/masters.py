@@ -1,4 +1,4 @@
-"""All master issues, one of them, and the lists of its work."""
+"""A master issue, and the lists of its work."""
 
 from collections import Counter
 from collections.abc import Callable, Hashable
@@ -9,12 +9,13 @@ from bot.dashboard.graph import graph
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
-from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan, drafts, signal_row
+from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
+from bot.dashboard.signals import drafts, signal_row
 from bot.errors import UserMistake
-from bot.features.awareness.ranking import brief, signals, signals_of
+from bot.features.awareness.ranking import signals_of
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.wording import day
-from bot.state.repo_settings import masters, masters_in_order
+from bot.state.repo_settings import masters
 from bot.vocabulary import Index, Instant, IssueId
 
 LISTED = 100
@@ -22,25 +23,6 @@ LISTED = 100
 LISTS = (*STATUSES, INDIRECT)
 STEPS = (86_400, 3_600, 60)
 """Seconds between the positions of the slider: the longest that gives it more than a few."""
-
-
-async def overview(viewer: Viewer, request: Request) -> Data:
-    data = await request.parts.kept(Cache).get("overview", viewer, _overview)
-    return data | {"today": day(request.parts.now())}
-
-
-def _overview(viewer: Viewer) -> Data:
-    audience = viewer.audience
-    known = [
-        one for one in dict.fromkeys(masters_in_order(audience.state)) if audience.state_of(one)
-    ]
-    return {
-        "attention": [signal_row(one.signal, viewer, one.more) for one in brief(signals(audience))],
-        "masters": [
-            Plan(one, viewer).summary() | {"drafts": len([*drafts(one, viewer)])}
-            for one in sorted(known, key=lambda one: not audience.open(one))
-        ],
-    }
 
 
 async def master(viewer: Viewer, request: Request) -> Data:
@@ -143,7 +125,6 @@ def _asked(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
 
 _ONE = "/masters/{owner}/{repo}/{number:int}"
 PAGES = (
-    Page("/", "Master issues", "masters.html", overview, menu=0),
     Page(_ONE, "Master issue", "master.html", master),
     Page(f"{_ONE}.svg", "Graph", "graph.svg", master),
     Page(f"{_ONE}/work", "Work", "work.html", work),

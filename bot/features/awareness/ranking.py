@@ -11,7 +11,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLDS, open_question
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import Instant, IssueId, ItemState
+from bot.vocabulary import Instant, IssueId, ItemState, Language
 
 TEXTS = Texts(__file__)
 LINES, LINES_OF_A_RULE = 7, 3
@@ -142,9 +142,11 @@ def critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ...]:
     return OpenWork(audience).critical_path(master) if audience.readable(master) else ()
 
 
-def sentence(signal: Signal, audience: Audience, more: int = 0) -> str:
-    """Plain text, or Markdown for a thread. ``more``: as in ``Line``."""
-    say, evidence = TEXTS[audience.language], signal.evidence
+def sentence(
+    signal: Signal, audience: Audience, more: int = 0, language: Language | None = None
+) -> str:
+    """Plain text, or Markdown for a thread. ``more``: as in ``Line``. ``language`` replaces the audience's."""
+    say, evidence = TEXTS[language or audience.language], signal.evidence
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]

@@ -1,11 +1,12 @@
 """In which order open pull requests can merge, and where that stops, as far as the readers may know it. Pure."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from graphlib import CycleError, TopologicalSorter
 from itertools import islice
+from typing import Any
 
 from bot.features.checks.findings import Dependency, findings, needs
 from bot.frozen import dataclass
@@ -17,6 +18,7 @@ from bot.work.status import Work
 
 CYCLES = 10
 """The most cycles that are reported. Each takes a search; further ones show once these are gone."""
+Rank = Callable[[IssueId], Any]
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,9 +54,15 @@ def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
     """
     work = audience.work
     onward = _later if is_pull(item, audience) else _below
-    around = [item, *reached(item, partial(onward, work=work))]
-    steps = _steps(around, audience)
-    done = dict.fromkeys(_done(steps, audience))
+    return order_of([item, *reached(item, partial(onward, work=work))], audience)
+
+
+def order_of(
+    items: Iterable[IssueId], audience: Audience, rank: Rank = lambda one: one
+) -> MergeOrder:
+    """The order for ``items`` and their dependencies. ``rank`` sorts those that can merge at the same time."""
+    steps = _steps(items, audience)
+    done = dict.fromkeys(_done(steps, audience, rank))
     left = steps.keys() - done.keys()
     stopped = [
         replace(step, waits=tuple(wait for wait in step.waits if wait.item not in done))
@@ -113,15 +121,15 @@ def _step(item: IssueId, audience: Audience) -> Step:
     return Step(item, waits, len(misread), tuple(wait.item for wait in waits))
 
 
-def _done(steps: dict[IssueId, Step], audience: Audience) -> Iterator[IssueId]:
+def _done(steps: dict[IssueId, Step], audience: Audience, rank: Rank) -> Iterator[IssueId]:
     """The items that can be finished, in topological order."""
     sorter = TopologicalSorter({one: step.first for one, step in steps.items()})
     with suppress(CycleError):  # it sorts what is in no cycle all the same
         sorter.prepare()
     while ready := sorter.get_ready():
-        for one in sorted(ready):
-            step = steps.get(one)
-            if step and not step.unread and (step.first or is_pull(one, audience)):
+        for one in sorted(filter(steps.__contains__, ready), key=rank):
+            step = steps[one]
+            if not step.unread and (step.first or is_pull(one, audience)):
                 sorter.done(one)
                 yield one
 

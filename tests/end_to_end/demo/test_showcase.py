@@ -65,7 +65,7 @@ def test_the_demo_shows_what_it_promises() -> None:
         assert page.endswith("/gerivdb/WAZAA/issues/29")
         assert "19 of 29 done" in roll_up
         assert set(re.findall(r"claimed by <code>(\w+)", roll_up)) == {"wazaa", "fluence", "kiva"}
-        assert shown.visitor.get(dashboard).text.count("done with a chance of 85") == 5
+        assert shown.visitor.get(dashboard).text.count("likely by") == 5
 
         pull, checks = shown.opened(gate)
         merge = {"as": "gerivdb", "do": "merge"}

@@ -1,0 +1,152 @@
+"""The first page: what needs a person, which agents run, and the plans, the most endangered first."""
+
+import heapq
+from collections.abc import Sequence
+from enum import StrEnum
+
+from bot.dashboard.cache import Cache
+from bot.dashboard.page import Data, Page, Request, Viewer, iso
+from bot.dashboard.plan import Plan
+from bot.dashboard.signals import drafts, signal_row
+from bot.dashboard.translation import message
+from bot.features.awareness.ranking import brief, signals
+from bot.features.awareness.signal import Concern, Signal
+from bot.features.checks.plan_order import Step, order_of
+from bot.features.drafts.table import OPEN
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import day
+from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.repairs import causes, failures, is_agents, repair_of
+from bot.state.repo_settings import masters_in_order
+from bot.vocabulary import IssueId
+from bot.work.status import Status
+
+LISTED = 50
+"""Rows of each kind of need."""
+QUIET_WEEKS = 4
+_LISTED_IN_FULL = (Concern.QUESTION, Concern.NOT_PLANNED, Concern.DROPPED)
+
+
+class Risk(StrEnum):
+    """What endangers a plan, the worst first."""
+
+    STUCK = "stuck"
+    """It has open work, but none is ready or under way."""
+    STALLED = "stalled"
+    """The first item of its critical path does not move."""
+    GROWING = "growing"
+    QUIET = "quiet"
+    """Nothing was finished for ``QUIET_WEEKS``."""
+
+
+async def overview(viewer: Viewer, request: Request) -> Data:
+    data = await request.parts.kept(Cache).get("overview", viewer, _overview)
+    return data | {"today": day(request.parts.now())}
+
+
+def _overview(viewer: Viewer) -> Data:
+    audience, found = viewer.audience, signals(viewer.audience)
+    known = filter(audience.state_of, dict.fromkeys(masters_in_order(audience.state)))
+    plans = [Plan(one, viewer) for one in known]
+    threads = sorted({one.item for one in OPEN.of(audience.state).values()})
+    proposed = {item: [*drafts(item, viewer)] for item in threads if item in audience.state.items}
+    waiting = [one for rows in proposed.values() for one in rows]
+    asked = [one for one in found if one.rule in (Concern.QUESTION, Concern.NOT_PLANNED)]
+    dropped = [one for one in found if one.rule is Concern.DROPPED]
+    others = brief([one for one in found if one.rule not in _LISTED_IN_FULL])
+    planned = {item for plan in plans if audience.open(plan.master) for item in plan.picture.open}
+    rows = [_plan(one, found) | {"drafts": len(proposed.get(one.master, ()))} for one in plans]
+    return {
+        "attention": [signal_row(one.signal, viewer, one.more) for one in brief(found)],
+        "questions": _listed([_question(one, viewer) for one in asked[:LISTED]], len(asked)),
+        "reviews": _reviews(viewer, planned),
+        "drafts": _listed(waiting[:LISTED], len(waiting)),
+        "dropped": _listed([signal_row(one, viewer) for one in dropped[:LISTED]], len(dropped)),
+        "signals": [signal_row(one.signal, viewer, one.more) for one in others],
+        "masters": sorted(rows, key=_danger),
+    }
+
+
+def _listed(rows: list[Data], total: int) -> Data:
+    return {"rows": rows, "total": total}
+
+
+def _question(signal: Signal, viewer: Viewer) -> Data:
+    question = open_question(signal.item, viewer.audience.state)
+    assert question is not None
+    item = viewer.item(signal.item)
+    return {
+        "item": item,
+        "by": str(question.by),
+        "since": iso(question.at),
+        "text": viewer.audience.words(question.text) or "",
+        "not_planned": question.not_planned,
+        "url": item["url"] + (f"#issuecomment-{question.comment}" if question.comment else ""),
+    }
+
+
+def _reviews(viewer: Viewer, planned: set[IssueId]) -> Data:
+    """In merge order. Where that leaves a choice: those of agents, those for a plan, people's, the newest."""
+    audience, state = viewer.audience, viewer.audience.state
+
+    def rank(pull: IssueId) -> tuple[object, ...]:
+        known, closes = state.items[pull], audience.work.near(pull).closes
+        unplanned = planned.isdisjoint((pull, *closes))
+        return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
+
+    opened = (one.id for one in state.items.values() if one.is_open_pull)
+    pulls = {one for one in opened if _awaits_review(one, audience)}
+    order = order_of(heapq.nsmallest(LISTED, pulls, key=rank), audience, rank)
+    steps = [one for one in (*order.free, *order.stopped) if one.item in pulls]
+    return _listed([_review(one, viewer) for one in steps[:LISTED]], len(pulls))
+
+
+def _awaits_review(pull: IssueId, audience: Audience) -> bool:
+    """Not one that is upstream or on hold, nor one that goes back to its agent."""
+    state = audience.state
+    served = state.repositories[pull.repo].installation is not None
+    return served and not causes(pull, state) and audience.work.status(pull) is not Status.ON_HOLD
+
+
+def _review(step: Step, viewer: Viewer) -> Data:
+    """``waits_for``: what must be done or merged first. ``unread``: dependencies that ecos cannot resolve."""
+    state, pull = viewer.audience.state, step.item
+    return {
+        "item": viewer.item(pull),
+        "by": repair_of(pull, state).maker or f"@{state.items[pull].author.login}",
+        "since": iso(state.items[pull].created_at),
+        "waits_for": [viewer.item(one) for one in step.first[:2]],
+        "waits": len(step.first),
+        "unread": step.unread,
+        "failing": bool(failures(pull, state)),
+    }
+
+
+def _plan(plan: Plan, found: Sequence[Signal]) -> Data:
+    summary = plan.summary()
+    risk = _risk(plan, summary, found) if plan.audience.open(plan.master) else None
+    return summary | {"risk": risk and risk.value}
+
+
+def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
+    shown, then = plan.picture, summary["trend"][-1 - QUIET_WEEKS]
+    moving = (one for one in shown.in_progress if not plan.audience.work.open_work(one))
+    if (shown.waits or shown.on_hold) and not shown.ready and not any(moving):
+        return Risk.STUCK
+    if any(one.rule is Concern.CRITICAL_PATH and one.evidence[0] == plan.master for one in found):
+        return Risk.STALLED
+    if any(one.rule is Concern.SCOPE and one.item == plan.master for one in found):
+        return Risk.GROWING
+    left = then["total"] - then["done"] - summary["tasks"]  # a checkbox has no date
+    return Risk.QUIET if shown.open and left > 0 and then["done"] == summary["done"] else None
+
+
+def _danger(row: Data) -> tuple[object, ...]:
+    """After the risk, the share of open work that is blocked or on hold decides."""
+    held = row["waiting"] + row["on_hold"]
+    share = held / (held + row["in_progress"] + row["ready"] or 1)
+    finished = row["done"] == row["total"]
+    return row["item"]["state"] != "open", [*Risk, None].index(row["risk"]), finished, -share
+
+
+PAGES = (Page("/", message("Home"), "home.html", overview, menu=0),)

@@ -1,0 +1,82 @@
+"""The first page: what needs a person, and the order of the plans."""
+
+import re
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.dashboard.pages import home
+from bot.dashboard.render import templates
+from bot.features.awareness.signal import Concern
+from bot.features.claims.tools import arguments as tools
+from bot.lab.sandbox import acts
+from bot.record.draft import Purpose
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.replica.harness import place, policy
+
+PLAN = "WAZAA#29"
+WAZAA = place(PLAN).repo
+
+
+def names(rows: list[Any]) -> list[str]:
+    return [one["item"]["name"] for one in rows]
+
+
+def ask(harness: AgentHarness, item: str, question: str) -> None:
+    claim: Any = harness.call("ada", tools.Claim(item))
+    harness.call("ada", tools.Ask(item, question, claim["token"]))
+
+
+def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
+    harness = AgentHarness(replace(policy(language="fr"), agents=AGENTS))
+    harness.act(acts.OpenPull("anna", WAZAA, "Newer, but later", "Depends on #30"))
+    harness.open("anna", "WAZAA", "Left behind", "Depends on #32")
+    harness.act(acts.OpenPull("anna", WAZAA, "Given up", ""))
+    harness.rewrite("anna", "WAZAA#33", "Depends on #34")
+    harness.does(acts.CloseIssue, "anna", "WAZAA#34")
+    harness.says("anna", "WAZAA#31", "Part of #29")
+    ask(harness, "WAZAA#31", "Tabs or <spaces>?")
+    harness.says("anna", PLAN, "/ecos docs --summary")
+    visitor = Visitor(harness)
+    page, html = visitor.json("/"), visitor.html("/")
+
+    assert names(page["questions"]["rows"]) == ["WAZAA#31"]
+    assert names(page["reviews"]["rows"]) == ["WAZAA#30", "WAZAA#32"]
+    assert names(page["drafts"]["rows"]) == [PLAN]
+    assert names(page["dropped"]["rows"]) == ["WAZAA#33"]
+    assert "Tabs or &lt;spaces&gt;?" in html
+    assert "WAZAA#33 attend WAZAA#34" in html
+    assert "WAZAA#33 waits for WAZAA#34" in page["dropped"]["rows"][0]["text"]
+
+    monkeypatch.setattr(home, "LISTED", 1)
+    harness.says("anna", "WAZAA#31", "Spaces.")
+    page = visitor.json("/")
+    assert page["questions"]["total"] == 0
+    assert (names(page["reviews"]["rows"]), page["reviews"]["total"]) == (["WAZAA#30"], 2)
+
+
+def test_a_plan_in_which_nothing_can_start_comes_first() -> None:
+    harness = AgentHarness()
+    plan = harness.open("anna", "WAZAA", "Second plan")
+    part = harness.open("anna", "WAZAA", "Part", f"Part of {plan}")
+    harness.says("anna", plan, "/ecos track")
+    harness.says("anna", "WAZAA#31", "Part of #29")
+    assert names(Visitor(harness).json("/")["masters"])[0] == PLAN
+
+    ask(harness, part, "How?")
+    first = Visitor(harness).json("/")["masters"][0]
+    assert (first["item"]["name"], first["risk"]) == (plan, "stuck")
+    assert "nothing can start" in Visitor(harness).html("/")
+
+
+def test_each_rule_and_purpose_has_a_name_for_people() -> None:
+    signals, ui = (
+        vars(templates(Language.FRENCH).get_template(name).module)
+        for name in ("signals.html", "macros.html")
+    )
+    words = [*map(signals["label"], Concern), *map(ui["purpose"], Purpose)]
+    assert all(re.match("[A-ZÀÉ]", one) for one in words)
+    assert len({*words}) == len(words)
