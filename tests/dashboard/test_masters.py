@@ -29,9 +29,8 @@ def harness() -> AgentHarness:
 
 
 def drawn(visitor: Visitor, query: str = "") -> dict[str, str]:
-    return {
-        one["item"]["name"]: one["status"] for one in visitor.json(PAGE + query)["graph"]["nodes"]
-    }
+    graph = visitor.json(PAGE + query)["graph"]
+    return {one["item"]["name"]: one["status"] for one in graph["nodes"] + graph["others"]["rows"]}
 
 
 def moment(harness: AgentHarness) -> str:
@@ -155,17 +154,3 @@ def test_a_large_installation_lags_but_not_in_what_it_hides(
     harness.act(acts.ChangeVisibility("anna", place("FLUENCE#20").repo, Visibility.PRIVATE))
     harness.settle()
     assert "Network" not in json.dumps(visitor.json(PAGE))
-
-
-@pytest.mark.long
-def test_a_large_plan_is_grouped(harness: AgentHarness) -> None:
-    last = "WAZAA#31"
-    for nth in range(70):
-        last = harness.open("anna", "WAZAA", f"Step {nth}", f"Part of #29\n\nDepends on {last}")
-        harness.settle()
-    visitor = Visitor(harness)
-    nodes = visitor.json(PAGE)["graph"]["nodes"]
-
-    assert len(nodes) <= 60
-    assert sum(one["count"] for one in nodes) == 72
-    assert "Step 69" in visitor.html(nodes[-1]["url"])

@@ -246,10 +246,11 @@ def test_an_open_page_hears_only_of_what_its_viewer_sees(monkeypatch: pytest.Mon
 
 
 def test_vendored_scripts_are_those_of_npm() -> None:
-    """From dist/ of htmx.org@2.0.11 and idiomorph@0.8.0."""
+    """From dist/ of htmx.org@2.0.11, idiomorph@0.8.0 and @panzoom/panzoom@4.6.2."""
     folder = Path(render.__file__).with_name("static") / "vendor"
     assert {one.name: sha256(one.read_bytes()).hexdigest() for one in folder.glob("*.js")} == {
         "htmx.min.js": "d6fdc75f204e6bdefa99b69bf1e6d4ac69b8a364f77929f45c13476b4000f717",
         "idiomorph.min.js": "4cbd535caf7663a51eda9bce6595371c384fc430d54b8d414e29a61167f19f96",
+        "panzoom.min.js": "3ce354ef7b493efb62a4d4acaaf86fa2d6027eb629857a4e144041de1a112c1e",
     }
-    assert {one.stem for one in folder.glob("*.LICENSE")} == {"htmx", "idiomorph"}
+    assert {one.stem for one in folder.glob("*.LICENSE")} == {"htmx", "idiomorph", "panzoom"}

@@ -5,7 +5,7 @@ from collections.abc import Callable, Hashable
 from datetime import UTC, datetime
 
 from bot.dashboard.cache import Cache
-from bot.dashboard.graph import graph
+from bot.dashboard.graphs.plan import graph
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back

@@ -16,7 +16,7 @@ const edited = new WeakSet();
 document.addEventListener("input", (event) => edited.add(event.target));
 const callbacks = {
   beforeNodeMorphed: (node) => !edited.has(node),
-  beforeAttributeUpdated: (name) => name !== "open",
+  beforeAttributeUpdated: (name) => name !== "open" && name !== "style", // only scripts set a style, as for zoom
 };
 htmx.defineExtension("morph", {
   handleSwap(style, target, fragment) {

@@ -1,0 +1,74 @@
+"""What all graphs share: how many nodes and edges are drawn, their places, and the texts that fit into a node."""
+
+import re
+from collections.abc import Callable, Hashable, Mapping
+from itertools import accumulate
+from typing import TypeVar
+from unicodedata import east_asian_width
+
+from bot.dashboard.graphs.layout import HEIGHT, WIDTH, lay_out
+from bot.dashboard.page import Data
+
+NODES, EDGES = 60, 120
+NAME, TITLE = 23, 33
+"""Narrow characters that fit into the two lines of a node."""
+_NOT_XML = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
+
+Node = TypeVar("Node", bound=Hashable)
+Edges = dict[tuple[Node, Node], Data]
+"""Each edge with its fields. ``kind``: "waits", "met" once it is done, or "part" from a part to its whole."""
+
+
+def fitting(edges: Edges[Node], most: int = NODES) -> Edges[Node]:
+    """Those that fit into a graph of ``most`` nodes; earlier ones are preferred."""
+    nodes: set[Node] = set()
+    found: Edges[Node] = {}
+    for edge, fields in edges.items():
+        if len(nodes) + sum(end not in nodes for end in edge) <= most:
+            nodes.update(edge)
+            found[edge] = fields
+            if len(found) == EDGES:
+                break
+    return found
+
+
+def ends(edges: Mapping[tuple[Node, Node], object]) -> dict[Node, None]:
+    return dict.fromkeys(end for edge in edges for end in edge)
+
+
+def drawing(edges: Edges[Node], describe: Callable[[Node], Data]) -> Data:
+    """``describe`` gives a node's ``url``, ``label`` and ``lines``. Nodes are listed from left to right."""
+    first = {node: nth for nth, node in enumerate(ends(edges))}
+    layout = lay_out([(first[a], first[b]) for a, b in edges])
+    places = {node: layout.places[nth] for node, nth in first.items()}
+    order = {node: nth for nth, node in enumerate(sorted(first, key=places.__getitem__))}
+    lines = [
+        {"from": order[a], "to": order[b], "path": layout.paths[first[a], first[b]]}
+        | {"critical": False, "count": 1}
+        | fields
+        for (a, b), fields in edges.items()
+    ]
+    return {
+        "size": [layout.width, layout.height],
+        "node_size": [WIDTH, HEIGHT],
+        "nodes": [describe(node) | {"at": [*places[node]]} for node in order],
+        "edges": lines[::-1],  # the most important are drawn on top
+    }
+
+
+def texts(name: str, title: str, suffix: str = "") -> Data:
+    """A node's ``label`` and ``lines``. The ``suffix`` of the name is never cut."""
+    short = _fitted(name.removesuffix(suffix), NAME - len(suffix)) + suffix
+    return {"label": _NOT_XML.sub(" ", f"{name} {title}"), "lines": [short, _fitted(title, TITLE)]}
+
+
+def item_texts(item: Data) -> Data:
+    return texts(item["name"], item["title"], f"#{item['number']}")
+
+
+def _fitted(text: str, most: int) -> str:
+    widths = accumulate(
+        2 if east_asian_width(one) in "WF" else 1 + one.isupper() / 4 for one in text
+    )
+    fit = sum(width <= most for width in widths)
+    return _NOT_XML.sub(" ", text if fit == len(text) else f"{text[: fit - 1].rstrip()}…")

@@ -1,0 +1,103 @@
+"""Places a directed graph in columns with fast-sugiyama, and turns its result into SVG coordinates. Pure."""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import pairwise
+
+from fast_sugiyama import from_edges
+
+WIDTH, HEIGHT = 232, 52
+GAP, MARGIN = 56, 16
+"""Between two columns; around the graph."""
+COLUMN, ROW = WIDTH + GAP, HEIGHT + 14
+SHELF = 4
+"""Small connected parts are placed side by side, up to this many columns."""
+TIP = 8
+"""The straight end of an edge, for its arrowhead."""
+
+Edge = tuple[int, int]
+Point = tuple[int, int]
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """A connected graph. Each point is a column, and the height of a node's middle or of an edge in that column."""
+
+    nodes: dict[int, Point]
+    routes: dict[Edge, list[Point]]
+
+
+@dataclass(slots=True)
+class Layout:
+    """``places``: the top left corner of each node. ``paths``: each edge as SVG path data."""
+
+    places: dict[int, Point] = field(default_factory=dict)
+    paths: dict[Edge, str] = field(default_factory=dict)
+    width: int = 2 * MARGIN
+    height: int = 2 * MARGIN
+
+
+def lay_out(edges: Collection[Edge]) -> Layout:
+    """The part with the lowest node comes first. No edge may lead from a node to itself."""
+    layout, found = Layout(), parts(edges)
+    spans = [1 + max(column for column, _ in one.nodes.values()) for one in found]
+    most, first, top = max([SHELF, *spans]), 0, MARGIN
+    for part, span in zip(found, spans, strict=True):
+        if first + span > most:
+            first, top = 0, layout.height + MARGIN // 2
+        left, middle = MARGIN + first * COLUMN, top + HEIGHT // 2
+        for node, (column, y) in part.nodes.items():
+            layout.places[node] = left + column * COLUMN, top + y
+        for (a, b), route in part.routes.items():
+            shift = 0 if (b, a) not in part.routes else 5 if a < b else -5
+            points = [(left + column * COLUMN, middle + y + shift) for column, y in route]
+            layout.paths[a, b] = " ".join(_path(points))
+        first += span
+        lowest = max(y for route in part.routes.values() for _, y in route)
+        layout.width = max(layout.width, 2 * MARGIN + first * COLUMN - GAP)
+        layout.height = max(layout.height, top + lowest + HEIGHT + MARGIN)
+    return layout
+
+
+def parts(edges: Collection[Edge]) -> list[Part]:
+    """Each is laid out on its own: in one call, the library gives bends the numbers of other parts' nodes."""
+    groups: list[set[int]] = []
+    for edge in edges:
+        joined = set(edge).union(*(one for one in groups if not one.isdisjoint(edge)))
+        groups = [joined, *(one for one in groups if one.isdisjoint(edge))]
+    return [
+        _part(sorted(nodes), sorted(edge for edge in edges if edge[0] in nodes))
+        for nodes in sorted(groups, key=min)
+    ]
+
+
+def _part(nodes: Sequence[int], edges: Sequence[Edge]) -> Part:
+    """The library numbers bends after the nodes, draws from the top down, and may reverse an edge of a cycle."""
+    number = {node: nth for nth, node in enumerate(nodes)}
+    once = {frozenset(edge): (number[edge[0]], number[edge[1]]) for edge in reversed(edges)}
+    ((found, _, _, steps),) = from_edges(
+        sorted(once.values()), vertex_spacing=ROW, dummy_vertices=True
+    )
+    least, start = min(x for _, (x, _) in found), max(y for _, (_, y) in found)
+    at = {int(one): (round((start - y) / ROW), round(x - least)) for one, (x, y) in found}
+    pairs = [(int(a), int(b)) for a, b in steps or ()]
+    onward, routes = dict(pairs), dict[Edge, list[Point]]()
+    for chain in ([a, b] for a, b in pairs if a < len(nodes)):
+        while chain[-1] >= len(nodes):
+            chain.append(onward[chain[-1]])
+        a, b, route = nodes[chain[0]], nodes[chain[-1]], [at[one] for one in chain]
+        routes[a, b], routes[b, a] = route, route[::-1]
+    return Part({node: at[number[node]] for node in nodes}, {edge: routes[edge] for edge in edges})
+
+
+def _path(points: Sequence[Point]) -> Iterator[str]:
+    """It runs straight through the columns and bends between them. In a cycle it may lead to the left."""
+    sign, side = (1, WIDTH) if points[0][0] < points[-1][0] else (-1, 0)
+    yield f"M{points[0][0] + side} {points[0][1]}"
+    for nth, ((x, y), (_, to)) in enumerate(pairwise(points)):
+        start = x + side
+        end = start + sign * (GAP - TIP)
+        if nth:
+            yield f"H{start}"
+        yield f"C{(start + end) // 2} {y} {(start + end) // 2} {to} {end} {to}"
+    yield f"h{sign * TIP}"

@@ -1,0 +1,69 @@
+"""The graph of a plan: the items that have a dependency, and a list of the others."""
+
+from collections.abc import Callable, Sequence
+from itertools import chain, pairwise
+from urllib.parse import urlencode
+
+from bot.dashboard.graphs.drawing import Edges, drawing, ends, fitting, item_texts
+from bot.dashboard.page import Data
+from bot.dashboard.plan import Plan
+from bot.features.awareness.ranking import critical_path
+from bot.vocabulary import IssueId
+from bot.work.status import Status
+
+WITH_DONE = 30
+"""Dependencies that are done are drawn while the graph has no more nodes than this."""
+LISTED = 25
+_ORDER = {status: nth for nth, status in enumerate(reversed(Status))}
+
+
+def graph(plan: Plan, query: dict[str, str], keep: Callable[[IssueId], bool] | None = None) -> Data:
+    """Items that fail the filter ``keep`` are drawn only beside one that passes. ``query`` is kept in links."""
+    work, path = plan.audience.work, critical_path(plan.master, plan.audience)
+    items = dict.fromkeys(filter(keep, plan.status))
+    waits, met = (
+        {edge: fields for edge, fields in edges.items() if not items.keys().isdisjoint(edge)}
+        for edges in _dependencies(plan, path)
+    )
+    edges = fitting(waits)
+    if len(edges) == len(waits) and len(ends(edges)) <= WITH_DONE:
+        edges = fitting(waits | met, WITH_DONE)
+    drawn, waiting = ends(edges), ends(waits)
+    others = [one for one in items if one not in drawn and one not in waiting]
+    others.sort(key=lambda one: _ORDER[work.status(one)])
+
+    def node(item: IssueId) -> Data:
+        row = plan.row(item, drawn)
+        found = item_texts(row["item"])
+        found["lines"].append(row["work_status"])
+        faint = keep is not None and not keep(item)
+        marks = {"critical": item in path, "faint": faint, "count": 1, "url": row["item"]["url"]}
+        return row | found | marks
+
+    passed = {name: value for name, value in query.items() if value and name != "view"}
+    return drawing(edges, node) | {
+        "critical_path": len(path),
+        "left_out": len(waits.keys() - edges.keys()),
+        "others": {"rows": [*map(plan.row, others[:LISTED])], "more": len(others[LISTED:])},
+        "file": f"{plan.path}.svg?{urlencode(passed)}".removesuffix("?"),
+        "board": f"{plan.path}?{urlencode({'view': 'board', **passed})}",
+    }
+
+
+def _dependencies(plan: Plan, path: Sequence[IssueId]) -> tuple[Edges[IssueId], Edges[IssueId]]:
+    """Those that hold work up, the critical path first; and those that are done."""
+    work = plan.audience.work
+    waits: Edges[IssueId] = {
+        edge: {"kind": "part", "critical": True} for edge in pairwise(path)
+    }  # on this path an item also waits for its parts
+    met: Edges[IssueId] = {}
+    for item in dict.fromkeys(chain(path, plan.status)):
+        for one in work.blockers(item):
+            waits[one.item, item] = waits.get((one.item, item), {}) | {"kind": "waits"}
+        for one in work.dependencies(item):
+            if work.is_met(item, one):
+                met[one.item, item] = {"kind": "met"}
+    return (
+        {(a, b): fields for (a, b), fields in waits.items() if a != b},
+        {edge: fields for edge, fields in met.items() if edge not in waits},
+    )

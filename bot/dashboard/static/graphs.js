@@ -1,0 +1,83 @@
+// Pan and zoom for each ".figure": by dragging, pinching, Ctrl and the wheel, the buttons, and the keyboard.
+"use strict";
+
+(() => {
+  const READABLE = 0.7; // of the natural size: a graph does not open smaller
+  const ARROWS = { ArrowLeft: [1, 0], ArrowRight: [-1, 0], ArrowUp: [0, 1], ArrowDown: [0, -1] };
+  const known = new WeakSet();
+
+  function setUp(figure) {
+    const frame = figure.querySelector(".drawing");
+    const sheet = frame.firstElementChild;
+    const graph = sheet.firstElementChild;
+    const { width, height } = graph.viewBox.baseVal;
+    const fit = Math.min(1, frame.clientWidth / width, frame.clientHeight / height);
+    const scale = fit < READABLE ? 0.85 / fit : 1;
+    // Start at the chosen node, or at the beginning of the critical path.
+    const [x, y] = scale > 1 ? toCentre(graph.querySelector(".strong") ?? graph.querySelector(".node")) : [0, 0];
+    const view = Panzoom(sheet, {
+      contain: "outside",
+      cursor: "grab",
+      overflow: "clip", // or the browser scrolls to a link that gets the focus
+      minScale: 1,
+      maxScale: Math.max(4, 2 / fit),
+      startScale: scale,
+      startX: x,
+      startY: y,
+    });
+
+    function toCentre(node) {
+      const [outer, inner] = [frame, node].map((one) => one.getBoundingClientRect());
+      return [outer.x - inner.x + (outer.width - inner.width) / 2, outer.y - inner.y + (outer.height - inner.height) / 2];
+    }
+
+    function move(right, down) {
+      view.pan(right / view.getScale(), down / view.getScale(), { relative: true });
+    }
+
+    function zoom(key) {
+      const factor = { "+": 1.35, "=": 1.35, "-": 1 / 1.35, 0: 0 }[key];
+      if (factor === undefined) return false;
+      view.zoom(view.getScale() * factor);
+      requestAnimationFrame(() => move(0, 0)); // the limits are measured on the screen
+      return true;
+    }
+
+    function highlight({ target, type }) {
+      const node = type.endsWith("out") ? undefined : target.closest("[data-node]")?.dataset.node;
+      for (const edge of figure.querySelectorAll(".edge")) {
+        edge.classList.toggle("apart", node !== undefined && !edge.dataset.ends.split(" ").includes(node));
+      }
+    }
+
+    // A graph that is shown whole leaves swipes to the page.
+    sheet.addEventListener("panzoomchange", ({ detail }) => view.setOptions({ touchAction: detail.scale > 1 ? "none" : "pan-y" }));
+    figure.addEventListener("click", ({ target }) => zoom(target.dataset.zoom));
+    frame.addEventListener("wheel", (event) => (event.ctrlKey || event.metaKey) && view.zoomWithWheel(event));
+    frame.addEventListener("keydown", (event) => {
+      if (event.ctrlKey || event.metaKey || event.altKey) return;
+      const step = view.getScale() > 1 && ARROWS[event.key];
+      if (step) move(80 * step[0], 80 * step[1]);
+      if (step || zoom(event.key)) event.preventDefault();
+    });
+    frame.addEventListener("focusin", ({ target }) => target.matches(".node:focus-visible") && move(...toCentre(target)));
+    for (const type of ["pointerover", "pointerout", "focusin", "focusout"]) frame.addEventListener(type, highlight);
+
+    // The end of a drag is no click on a node.
+    let down;
+    frame.addEventListener("pointerdown", (event) => (down = event), true);
+    frame.addEventListener("click", (event) => {
+      if (event.detail && down && Math.hypot(event.x - down.x, event.y - down.y) > 5) event.preventDefault();
+    });
+  }
+
+  function setUpAll() {
+    for (const figure of document.querySelectorAll(".figure")) {
+      if (!known.has(figure)) setUp(figure);
+      known.add(figure);
+    }
+  }
+
+  document.addEventListener("htmx:afterSettle", setUpAll);
+  setUpAll();
+})();
