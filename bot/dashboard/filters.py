@@ -1,20 +1,21 @@
 """The filters in a page's address, and which items pass them. ``templates/filters.html`` has their form."""
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, dataclass, fields
 
 from bot.dashboard.page import Data
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
+from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.approvals import has_label
-from bot.state.feature_tables.claims import marked, taken
+from bot.state.feature_tables.claims import CLAIMS, MARKS, closed_by, marked, taken
 from bot.state.model import State
 from bot.text.relations import unaccented
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.status import Status
+from bot.work.status import Status, may_have
 
 LONGEST, MOST_WORDS = 300, 20
 STATUSES = tuple(one.value for one in reversed(Status))
@@ -90,13 +91,27 @@ class Filters:
     def terms(self, state: State) -> list[Term]:
         return [Term(one, _items(one, state)) for one in dict.fromkeys(searchable(self.q).split())]
 
+    def candidates(self, state: State) -> list[ItemSnapshot]:
+        """All items that may pass. It is much faster than to test each; it does not look at ``q``."""
+        items: Iterable[ItemSnapshot] = state.items.values()
+        if self.label:
+            label, marks = label_digest(self.label), MARKS.of(state).items()
+            ids = (one for one, its in marks if label in its.marks.labels + its.marks.skills)
+            items = filter(None, map(state.items.get, ids))
+        elif self.worker:
+            items = filter(None, map(state.items.get, _touched_by(_login(self.worker), state)))
+        if self.repository:
+            repos = self.repositories(state)
+            items = (one for one in items if one.id.repo in repos)
+        return [*(may_have(Status(self.status), items) if self.status else items)]
+
     def passes(self, audience: Audience) -> Callable[[IssueId], bool]:
         """The test for an item. An item that the audience does not know fails, unless there is no filter."""
         if not self:
             return lambda _: True
         state, label = audience.state, label_digest(self.label)
         repos, terms = self.repositories(state), self.terms(state)
-        worker = self.worker.removeprefix("@").casefold()
+        worker = _login(self.worker)
 
         def has_terms(item: IssueId) -> bool:
             title = searchable(audience.title_words(item) or "")
@@ -133,6 +148,20 @@ def _workers(item: IssueId, state: State) -> set[str]:
     """Whoever has taken it, its assignees, and the author of a pull request."""
     known, held = state.items[item], taken(item, state)
     names = [*marked(item, state).marks.assignees]
-    names += [held.by.removeprefix("@")] if held and held.by else []
+    names += [held.by] if held and held.by else []
     names += [known.author.login] if known.kind is ItemKind.PULL_REQUEST else []
-    return {one.casefold() for one in names}
+    return {*map(_login, names)}
+
+
+def _touched_by(worker: str, state: State) -> set[IssueId]:
+    """At least the items that have ``worker`` among their :func:`_workers`."""
+    marks = MARKS.of(state).items()
+    found = {one for one, its in marks if worker in map(_login, its.marks.assignees)}
+    for one in state.items.values():
+        if one.kind is ItemKind.PULL_REQUEST and _login(one.author.login) == worker:
+            found.update((one.id, *closed_by(one.id, state)))
+    return found.union(CLAIMS.of(state))
+
+
+def _login(name: str) -> str:
+    return name.removeprefix("@").casefold()

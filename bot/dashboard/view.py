@@ -1,6 +1,7 @@
 """The state as one viewer sees it: other repositories do not exist there, nor their items, nor links to them."""
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, ValuesView
+from itertools import compress
 from typing import Any
 
 from immutables import Map
@@ -84,6 +85,20 @@ class _Rows(Window[Key, Value]):
     def __bool__(self) -> bool:
         return any(map(self._sees, self._whole))
 
+    def values(self) -> ValuesView[Value]:
+        return _Values(self)
+
+    def rows(self) -> Iterator[Value]:
+        """Several times as fast as to look up each key."""
+        return compress(self._whole.values(), map(self._sees, self._whole))
+
+
+class _Values(ValuesView[Value]):
+    _mapping: _Rows[Any, Value]
+
+    def __iter__(self) -> Iterator[Value]:
+        return self._mapping.rows()
+
 
 class _LinksOf(_Rows[IssueId, tuple[Link, ...]]):
     """The links at each item that are ``shown``; an item without any has no row."""
@@ -98,6 +113,9 @@ class _LinksOf(_Rows[IssueId, tuple[Link, ...]]):
 
     def __getitem__(self, key: IssueId) -> tuple[Link, ...]:
         return tuple(filter(self._shown, super().__getitem__(key)))
+
+    def rows(self) -> Iterator[tuple[Link, ...]]:
+        return map(self.__getitem__, self)
 
     def get(self, key: IssueId, default: Any = None) -> Any:
         return tuple(filter(self._shown, self._whole.get(key, ()))) or default

@@ -18,7 +18,16 @@ from bot.config.dashboard import CALLBACK, LOOPBACK, OPERATORS, URL, DashboardSe
 from bot.dashboard.cookies import Cookies, Visit, same
 from bot.dashboard.live import Live, Stream
 from bot.dashboard.page import Data, Forbidden, NotFound, Page, Parts, Request
-from bot.dashboard.pages import activity, agents, deliveries, home, masters, operations, related
+from bot.dashboard.pages import (
+    activity,
+    agents,
+    deliveries,
+    home,
+    masters,
+    operations,
+    related,
+    search,
+)
 from bot.dashboard.render import Frame, as_html, as_json, static, version_of
 from bot.dashboard.sign_in import Provider, SignIn, own_path
 from bot.dashboard.viewers import Viewers
@@ -48,6 +57,7 @@ def all_pages() -> tuple[Page, ...]:
         *masters.PAGES,
         *operations.PAGES,
         *related.PAGES,
+        *search.PAGES,
     )
 
 

@@ -3,7 +3,7 @@
 :data:`STATUS_OF` says which status each reason leads to. An item has the first status that one of its reasons gives.
 """
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from functools import cache
 from operator import attrgetter
@@ -11,6 +11,7 @@ from operator import attrgetter
 from bot.frozen import dataclass
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link, Origin
+from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.branches import has_change_of, is_on_side_branch
@@ -157,6 +158,16 @@ def is_done(item: IssueId, state: State) -> bool:
 
 def is_dropped(item: IssueId, state: State) -> bool:
     return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DROPPED
+
+
+def may_have(status: Status, items: Iterable[ItemSnapshot]) -> Iterator[ItemSnapshot]:
+    """``items`` without those whose state on GitHub rules out ``status``."""
+    states = {
+        Status.DONE: (ItemState.CLOSED, ItemState.MERGED),
+        Status.DROPPED: (ItemState.CLOSED,),
+        Status.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
+    }.get(status, (ItemState.OPEN,))
+    return (one for one in items if one.state in states)
 
 
 def is_workable(item: IssueId, state: State) -> bool:

@@ -1,0 +1,13 @@
+// "/" focuses the search. Some keyboards need Shift for it.
+"use strict";
+
+document.querySelector(".search kbd")?.removeAttribute("hidden");
+document.addEventListener("keydown", (event) => {
+  if (event.key !== "/" || event.ctrlKey || event.metaKey || event.altKey) return;
+  if (event.target.closest("input, textarea, select")) return;
+  const field = document.getElementById("search") ?? document.getElementById("filter-q");
+  if (!field) return;
+  event.preventDefault();
+  field.focus();
+  field.select();
+});

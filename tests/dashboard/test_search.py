@@ -1,0 +1,93 @@
+"""What the search and its filters find, in which order, and what they may not find."""
+
+from itertools import product
+from urllib.parse import urlencode
+
+import pytest
+
+from bot.dashboard.filters import STATUSES, Filters
+from bot.dashboard.pages import search
+from bot.features.claims.tools import arguments as tools
+from bot.lab.sandbox import acts
+from tests.dashboard.visitor import Visitor, dashboard_of
+from tests.features.claims.harness import MINUTE, AgentHarness
+
+TITLE = "Réécrire le cœur (v31)"
+
+
+@pytest.fixture(scope="module")
+def harness() -> AgentHarness:
+    harness = AgentHarness()
+    harness.say("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#20")
+    harness.does(acts.AddLabel, "anna", "WAZAA#31", "Good first issue")
+    harness.does(acts.EditIssue, "anna", "Vault#7", TITLE)
+    harness.does(acts.Assign, "anna", "Vault#7", "anna")
+    harness.call("ada", tools.Claim("FLUENCE#20"))
+    harness.wait(MINUTE)
+    harness.does(acts.EditIssue, "anna", "FLUENCE#20", TITLE)
+    harness.wait(MINUTE)
+    harness.does(acts.CloseIssue, "anna", harness.open("anna", "WAZAA", TITLE, ""))
+    harness.rewrite("anna", "WAZAA#30", f"Closes {harness.open('anna', 'WAZAA', 'Fix', '')}")
+    harness.settle()
+    return harness
+
+
+def found(visitor: Visitor, **query: object) -> list[str]:
+    return [one["item"]["name"] for one in visitor.json(f"/search?{urlencode(query)}")["rows"]]
+
+
+def test_words_and_numbers_find_items(harness: AgentHarness) -> None:
+    anna = Visitor(harness, "anna")
+    titled = ["FLUENCE#20", "Vault#7", "WAZAA#32"]
+    assert found(anna, q=" COEUR  reecri ") == titled, "the open first, the last changed first"
+    assert found(anna, q="31") == ["WAZAA#31", *titled]
+    address = "https://github.com/gerivdb/WAZAA/issues/31#issuecomment-1"
+    for name in ("#31", "wazaa#31", "gerivdb/WAZAA#31", address, "31 chore"):
+        assert found(anna, q=name) == ["WAZAA#31"]
+    for nothing in ("Vault#31", "coeur chore", "%", ".*", "9" * 40):
+        assert not found(anna, q=nothing)
+
+
+def test_filters_narrow_the_search(harness: AgentHarness) -> None:
+    anna = Visitor(harness, "anna")
+    assert found(anna, label="good first issue") == found(anna, status="blocked") == ["WAZAA#31"]
+    assert found(anna, status="done") == found(anna, q="coeur", repository="wazaa") == ["WAZAA#32"]
+    assert found(anna, worker="ada") == ["FLUENCE#20"]
+    assert found(anna, worker="@Anna", repository="gerivdb/Vault") == ["Vault#7"]
+    assert {*found(anna, worker="tom")} >= {"WAZAA#30", "WAZAA#33"}
+    assert "<option selected>gerivdb/WAZAA<" in anna.html("/search?repository=wazaa")
+    for wrong in ("status=soon", "page=0", f"q={'a+' * 21}", f"label={'a' * 301}"):
+        assert anna.get(f"/search?{wrong}").status_code == 400
+
+
+def test_the_candidates_include_all_that_pass(harness: AgentHarness) -> None:
+    audience = harness.run(dashboard_of(harness).viewers.of(None))[0].audience
+    for asked in product(
+        ("", "wazaa"), ("", "good first issue"), ("", *STATUSES), ("", "ada", "tom", "anna")
+    ):
+        filters = Filters("", *asked)
+        passed = {*filter(filters.passes(audience), audience.state.items)}
+        assert passed <= {one.id for one in filters.candidates(audience.state)}, asked
+
+
+def test_pages_keep_the_filters(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(search, "ROWS", 2)
+    anna = Visitor(harness, "anna")
+    first = anna.json("/search?q=v31")
+    last = anna.json(f"/search{first['next']}")
+    assert [one["item"]["name"] for one in last["rows"]] == ["WAZAA#32"]
+    assert (first["previous"], last["previous"], last["next"]) == (None, "?q=v31&page=1", None)
+
+
+def test_what_is_hidden_or_erased_is_not_found(harness: AgentHarness) -> None:
+    assert "Vault#7" in found(Visitor(harness, "anna"), q="coeur")
+    visitor = Visitor(harness)
+    assert found(visitor, q="coeur") == ["FLUENCE#20", "WAZAA#32"]
+    hidden, absent = (visitor.html(f"/search?repository={one}") for one in ("Vault", "Crypt"))
+    assert "Nothing matches" in hidden
+    assert hidden.partition("<h1>")[2].replace("Vault", "Crypt") == absent.partition("<h1>")[2]
+
+    title = harness.state.items[harness.id("FLUENCE#20")].title
+    with pytest.MonkeyPatch.context() as erasing:
+        erasing.delitem(harness.history._texts, title)
+        assert found(visitor, q="coeur") == ["WAZAA#32"]
