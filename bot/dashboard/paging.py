@@ -5,6 +5,7 @@ from typing import TypeVar
 from urllib.parse import urlencode
 
 from bot.dashboard.page import Data, Request
+from bot.dashboard.translation import message
 from bot.errors import UserMistake
 
 ROWS = 50
@@ -15,7 +16,9 @@ def number(request: Request, name: str, default: int) -> int:
     """Raises UserMistake."""
     text = request.query.get(name) or str(default)
     if not (text.isdecimal() and len(text) < 16 and int(text)):
-        raise UserMistake(f"`{name}` must be a whole number, 1 or more")
+        raise UserMistake(
+            message("The number of a page must be a whole number, 1 or more. Check the address.")
+        )
     return int(text)
 
 

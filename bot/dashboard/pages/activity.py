@@ -5,12 +5,13 @@ from collections.abc import Collection
 from sys import maxsize
 from urllib.parse import urlencode
 
-from bot.config.values import quoted
 from bot.dashboard.page import Data, Page, Request, Viewer, iso
+from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.messaging.events.event import Event, all_types, types_named
 from bot.messaging.events.record import Position
 from bot.messaging.events.store import Store
+from bot.orchestrator.say.wording import TEXTS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.vocabulary import Index, IssueId, RepoId
 
@@ -28,7 +29,9 @@ async def _activity(viewer: Viewer, request: Request) -> Data:
         if wanted in ("", name.casefold(), name.casefold().partition("/")[2])
     ]
     if wanted and not repos:
-        raise UserMistake(f"{quoted(chosen['repository'])} is no repository that you can see")
+        raise UserMistake(
+            message("`repository` is no repository that you can see: leave it out to get all")
+        )
     types = types_named(filter(None, chosen["type"].split(","))) or all_types()
     store, before = request.parts.feed.store, request.query.get("before", "")
     events = await _older(viewer, store, _start(viewer, store, before), repos, types)
@@ -50,7 +53,9 @@ def _start(viewer: Viewer, store: Store, before: str) -> Position:
         return Index(maxsize), 0
     found = store.find(before) if before.isascii() else None
     if not found or not store.after((found[0], found[1] - 1))[0].change.needs <= viewer.sees:
-        raise UserMistake("`before` is no event that you can see: leave it out to get the newest")
+        raise UserMistake(
+            message("`before` is no event that you can see: leave it out to get the newest")
+        )
     return found
 
 
@@ -71,16 +76,18 @@ def _row(viewer: Viewer, event: Event) -> Data:
         one and viewer.item(IssueId(one.repository_id, one.number))
         for one in (event.item, event.other)
     )
-    session = event.data.get("session")
+    session, relation = event.data.get("session"), event.data.get("relation")
+    say = TEXTS[viewer.audience.state.policy.language]
     return {
         "id": event.id,
         "type": event.type,
         "at": iso(event.time),
         "item": item,
+        "verb": str(say.verb(relation=relation)) if relation else None,
         "other": other,
         "data": dict(event.data),
         "session": session if session in SESSIONS.of(viewer.audience.state) else None,
     }
 
 
-PAGES = (Page("/activity", "Activity", "activity.html", _activity, menu=30),)
+PAGES = (Page("/activity", message("Activity"), "activity.html", _activity, menu=30),)

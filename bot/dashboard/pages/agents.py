@@ -4,6 +4,7 @@ from collections import Counter
 
 from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
 from bot.dashboard.paging import paged
+from bot.dashboard.translation import message
 from bot.features.claims.teams.offers import OFFERS, Offer
 from bot.features.sessions.tools.view import entry
 from bot.record.session import Note, NoteKind, SessionId
@@ -94,6 +95,6 @@ def _note(note: Note) -> Data:
 
 
 PAGES = (
-    Page("/agents", "Agents", "agents.html", _agents, menu=20),
-    Page("/sessions/{session}", "Session", "session.html", _session),
+    Page("/agents", message("Agents"), "agents.html", _agents, menu=20),
+    Page("/sessions/{session}", message("Session"), "session.html", _session),
 )

@@ -12,6 +12,7 @@ from urllib.parse import quote
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import ROWS, number, paged
 from bot.dashboard.threads import in_thread
+from bot.dashboard.translation import message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.cause_history import life_of
 from bot.orchestrator.why.sentences import Sentences
@@ -136,6 +137,8 @@ async def _delivery(viewer: Viewer, request: Request) -> Data:
 
 
 PAGES = (
-    Page("/deliveries", "Deliveries", "deliveries.html", _recent, menu=60, operators=True),
-    Page("/deliveries/{cause:path}", "Delivery", "delivery.html", _delivery, operators=True),
+    Page("/deliveries", message("Deliveries"), "deliveries.html", _recent, menu=60, operators=True),
+    Page(
+        "/deliveries/{cause:path}", message("Delivery"), "delivery.html", _delivery, operators=True
+    ),
 )

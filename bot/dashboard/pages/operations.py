@@ -15,6 +15,7 @@ from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
 from bot.dashboard.pages.deliveries import address, may_open, reads_all
 from bot.dashboard.paging import ROWS, paged
 from bot.dashboard.threads import in_thread
+from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
@@ -38,7 +39,7 @@ async def _queues(viewer: Viewer, request: Request) -> Data:
         "jobs_known": jobs is not None,
         "jobs": paged(request, "jobs", jobs or [], lambda job: asdict(job) | blank),
         "faults": [
-            f"{what}: {why}" if detailed else "Something does not work: run ecos doctor."
+            f"{what}: {why}" if detailed else message("Something does not work: run ecos doctor.")
             for what, why in sorted((faults | report["missing"]).items())[:ROWS]
         ],
         "failed_calls": [
@@ -101,7 +102,7 @@ async def _replicas(_: Viewer, request: Request) -> Data:
     own: Data = {"release": __version__, "entry": state.applied, "term": state.term}
     own |= {"recorded_at": iso(state.recorded_at), "events_behind": request.parts.feed.behind}
     if group is None:
-        return own | {"summary": "ecos runs as a single replica.", "group": None}
+        return own | {"summary": message("ecos runs as a single replica."), "group": None}
     status = group.status()
     members = [
         asdict(one) | {"repositories": len(one.repositories), "healthy": one.healthy}
@@ -116,6 +117,6 @@ async def _replicas(_: Viewer, request: Request) -> Data:
 
 
 PAGES = (
-    Page("/queues", "Queues", "queues.html", _queues, menu=70, operators=True),
-    Page("/replicas", "Replicas", "replicas.html", _replicas, menu=80, operators=True),
+    Page("/queues", message("Queues"), "queues.html", _queues, menu=70, operators=True),
+    Page("/replicas", message("Replicas"), "replicas.html", _replicas, menu=80, operators=True),
 )

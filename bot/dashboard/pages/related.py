@@ -7,6 +7,7 @@ from functools import partial
 
 from bot.dashboard.cache import Cache
 from bot.dashboard.page import Data, Forbidden, Page, Parts, Request, Viewer
+from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.suggestions.search import Search
 from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
@@ -26,7 +27,9 @@ _RELATIONS = {
     "duplicate": Relation.DUPLICATES,
     "reject": Relation.RELATES,
 }
-_NO_RIGHT = "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
+_NO_RIGHT = message(
+    "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
+)
 _RECORD: Data = {
     **dict.fromkeys(("threshold", "precision", "lower_bound")),
     **dict.fromkeys(("tuned", "tested", "answered", "right", "answers_needed", "bound_needed"), 0),
@@ -101,9 +104,9 @@ async def _answer(viewer: Viewer, request: Request) -> None:
     """Takes only a pair that the page offers."""
     pair, verdict = request.form.get("pair", ""), request.form.get("verdict", "")
     if verdict not in _RELATIONS:
-        raise UserMistake(f"The verdict must be one of: {', '.join(_RELATIONS)}.")
+        raise UserMistake(message("The verdict must be one of: related, duplicate, reject."))
     if pair not in (one["pair"] for one in _offered(await _data(viewer, request))):
-        raise UserMistake("This pair is not suggested at present. Load the page again.")
+        raise UserMistake(message("This pair is not suggested at present. Load the page again."))
     source, target = (viewer.find(*end.split("/")) for end in pair.split())
     assert viewer.user is not None
     link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
@@ -126,6 +129,6 @@ async def _place(viewer: Viewer, source: IssueId, target: IssueId) -> IssueId:
 
 
 PAGES = (
-    Page("/related", "Related", "related.html", _data, menu=35, action=_answer),
-    Page("/suggestions", "Related", "related.html", _with_released_fields, action=_answer),
+    Page("/related", message("Related"), "related.html", _data, menu=35, action=_answer),
+    Page("/suggestions", message("Related"), "related.html", _with_released_fields, action=_answer),
 )
