@@ -23,15 +23,18 @@ from bot.dashboard.bootstrap import (
     days_until,
     pace_at,
 )
+from bot.dashboard.translation import Translations, message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
-from bot.vocabulary import DAY, Instant, IssueId
+from bot.vocabulary import DAY, Instant, IssueId, Language
 from bot.work.graph import reached
 from bot.work.plan import progress
 from bot.work.status import is_dropped
 
 Waits = dict[IssueId, dict[IssueId, bool]]
 """For each item, the open ones that it waits for: true for a blocker, false for a part."""
+LEAST_PERIODS = 2
+"""Past forecasts that overlap hold or fail together, so a record needs some that do not."""
 _SUNDAY = 3
 """The first one of 1970."""
 
@@ -40,8 +43,8 @@ _SUNDAY = 3
 class Forecast:
     """``p50`` and ``p85`` are both days or both absent. ``held`` of ``past`` earlier forecasts met their P85.
 
-    Plain text: ``summary`` has the dates, or why there are none; ``record`` belongs beside it, and is empty without
-    dates; ``details`` say what both rest on.
+    Plain text: ``summary`` is one sentence with the dates, or why there are none. ``details`` say what it rests on.
+    ``record`` says how often earlier forecasts held, and is empty without dates.
     """
 
     summary: str
@@ -54,8 +57,8 @@ class Forecast:
 
 
 @dataclass(frozen=True, slots=True)
-class Week:
-    """How many items were done at ``end``, and how many there were."""
+class Count:
+    """How many pieces of work were done at ``end``, and how many there were."""
 
     end: Instant
     done: int
@@ -85,40 +88,47 @@ class Past(NamedTuple):
     held: bool
 
 
-def forecast(master: IssueId, audience: Audience) -> Forecast:
+def forecast(
+    master: IssueId, audience: Audience, language: Language = Language.ENGLISH
+) -> Forecast:
     """The forecast on the day of ``audience.now``, from the items that the audience may see."""
+    say = Translations(language).gettext
     if not audience.open(master):
-        return Forecast("No forecast: the issue is not open.")
+        return Forecast(say(message("This plan is closed.")))
     found = progress(master, audience.work)
     direct, tasks = found.items, found.tasks
     work = {*reached(master, partial(_below, master, audience))}
     left, unticked = set(filter(audience.open, work)), sum(not task.ticked for task in tasks)
     if not left and not unticked:
-        return Forecast("No forecast: no work is open.")
+        return Forecast(say(message("No work is open.")))
     waits = _waits(left, audience)
     try:
         chain = _longest_chain(waits)
     except CycleError:
-        return Forecast("No forecast: items wait for one another in a cycle.")
+        return Forecast(say(message("No date yet: items wait for one another in a cycle.")))
     today = (audience.now or audience.state.recorded_at) // DAY
     counts = len(left), unticked, len(waits.keys() - left - {master})
-    result = _forecast(_history(zip(work), audience), today, counts, chain)
+    result = _forecast(_history(zip(work), audience), today, counts, chain, language)
     if not (below := work - direct):
         return result
-    more = f"{len(below & left):,} open, {len(below - left):,} closed"
-    note = f"Unlike the progress bar, this counts parts of parts: {more}."
-    return replace(result, details=(result.details[0], note, *result.details[1:]))
+    note = say(_DEEPER) % {"open": len(below & left), "closed": len(below - left)}
+    return replace(result, details=(*result.details, note))
 
 
-def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Week]:
-    """The last ``weeks`` weeks, oldest first; the last one ends now. Checklists have no dates, and count as today."""
+def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Count]:
+    """The last ``weeks`` weeks, oldest first; the last one ends now."""
+    now = audience.now or audience.state.recorded_at
+    ends = (Instant(now - 7 * DAY * back) for back in reversed(range(weeks)))
+    return counts_at(ends, master, audience)
+
+
+def counts_at(ends: Iterable[Instant], master: IssueId, audience: Audience) -> list[Count]:
+    """The progress at the end of each of these days. Checklists have no dates, and count as they are today."""
     found = progress(master, audience.work)
     pieces, tasks = (one.items for one in found.pieces if one.items), found.tasks
     history, ticked = _history(pieces, audience), sum(bool(task.ticked) for task in tasks)
-    now = audience.now or audience.state.recorded_at
-    ends = (Instant(now - 7 * DAY * back) for back in reversed(range(weeks)))
     counts = ((end, *history.at(end // DAY)) for end in ends)
-    return [Week(end, done + ticked, total + len(tasks)) for end, done, total in counts]
+    return [Count(end, done + ticked, total + len(tasks)) for end, done, total in counts]
 
 
 def past_forecasts(history: History, today: int) -> Iterator[Past]:
@@ -187,51 +197,59 @@ def _longest_chain(waits: Waits) -> int:
 
 
 @lru_cache(maxsize=1024)
-def _forecast(history: History, today: int, counts: tuple[int, int, int], chain: int) -> Forecast:
+def _forecast(
+    history: History, today: int, counts: tuple[int, int, int], chain: int, language: Language
+) -> Forecast:
     """``counts``: open items, unticked tasks, and blockers outside the work."""
-    pace = pace_at(today, history.finished, history.kept)
-    estimate, details = days_until(sum(counts), pace, chain), tuple(_basis(pace, counts, chain))
+    say, pace = Translations(language).gettext, pace_at(today, history.finished, history.kept)
+    estimate = days_until(sum(counts), pace, chain)
+    details = tuple(say(text) % values for text, values in _basis(pace, counts, chain))
     if isinstance(estimate, Refusal):
-        return Forecast(f"No forecast: {_REASONS[estimate]}.", details=details)
+        return Forecast(say(_REASONS[estimate]) % _LIMITS, details=details)
     p50, p85 = (Instant((today + days) * DAY) for days in estimate)
-    summary = f"Done by {day(p50)} with a chance of 50 %, by {day(p85)} with 85 %."
+    dates = {"early": day(p50), "late": day(p85)}
+    summary = say(_ONE_DATE if p50 == p85 else _TWO_DATES) % dates
     past = list(past_forecasts(history, today))
-    if not past:
-        return Forecast(summary, p50, p85, "No past forecast can be checked yet.", details)
     held = sum(one.held for one in past)
-    share = f" ({round(100 * held / len(past))} %)" if len(past) >= 10 else ""
-    record = (
-        f"Of {_count(len(past), 'past forecast')} for the next items, {held} held"
-        f"{share}, over {_count(_apart(past), 'separate period')}."
-    )
-    return Forecast(summary, p50, p85, record, (*details, _ABOUT_RECORD), len(past), held)
+    enough = _apart(past) >= LEAST_PERIODS
+    record = say(_RECORD) % {"held": held, "past": len(past)} if enough else say(_NO_RECORD)
+    return Forecast(summary, p50, p85, record, (say(_CHANCES) % dates, *details), len(past), held)
 
 
+_ONE_DATE = message("Likely done by %(late)s.")
+_TWO_DATES = message("Likely done by %(late)s, perhaps by %(early)s.")
+_CHANCES = message("The chance is 85\u00a0%% by %(late)s, and 50\u00a0%% by %(early)s.")
+_RECORD = message("Tried on this plan's past, %(held)s of %(past)s four-week forecasts held.")
+_NO_RECORD = message("This plan's past is too short to check the forecast against.")
+_DEEPER = message(
+    "Unlike the progress bar, this counts parts of parts: %(open)s open, %(closed)s closed."
+)
 _REASONS = {
-    Refusal.IDLE: f"no item was finished in the last {IDLE_WEEKS} weeks",
-    Refusal.LITTLE_HISTORY: (
-        f"too little history. It needs {LEAST_ITEMS} items finished in {LEAST_WEEKS} different weeks"
-        f" of the last {WINDOW}"
+    Refusal.IDLE: message("No date yet: nothing was finished in the last %(idle)s weeks."),
+    Refusal.LITTLE_HISTORY: message(
+        "No date yet: it takes %(items)s finished items, in %(weeks)s different weeks."
     ),
-    Refusal.OUTGROWN: "work is added at least as fast as it is finished",
-    Refusal.TOO_FAR: f"at this pace the work may take more than {HORIZON // 52} years",
+    Refusal.OUTGROWN: message("No date yet: work is added at least as fast as it is finished."),
+    Refusal.TOO_FAR: message("No date yet: at this pace it may take more than %(years)s years."),
 }
-_ABOUT_RECORD = (
-    "Past forecasts are computed again for each Sunday, from what had happened by then to the items that are linked"
-    " today. Each gave an 85 % date for up to four weeks' worth of items, not for the whole issue, and without growth"
-    " or blocking. Those that overlap tend to hold or fail together, so few separate periods prove little."
+_LIMITS = {"idle": IDLE_WEEKS, "items": LEAST_ITEMS, "weeks": LEAST_WEEKS, "years": HORIZON // 52}
+_LEFT = (
+    message("Open items: %(count)s."),
+    message("Tasks without an issue: %(count)s."),
+    message("Blockers outside the plan: %(count)s."),
 )
 
 
-def _basis(pace: Pace, counts: tuple[int, int, int], chain: int) -> Iterator[str]:
-    nouns = ("open item", "unticked task", "outside blocker")
-    left = (_count(count, noun) for count, noun in zip(counts, nouns, strict=True) if count)
-    yield f"Left: {', '.join(left)}."
-    if done := pace.done[-WINDOW:]:
-        weeks, added = _count(len(done), "week"), sum(pace.added[-WINDOW:])
-        yield f"In the last {weeks}: {sum(done)} finished, {added} added."
+def _basis(
+    pace: Pace, counts: tuple[int, int, int], chain: int
+) -> Iterator[tuple[str, dict[str, int]]]:
+    """Texts, with their values."""
+    yield from ((text, {"count": one}) for text, one in zip(_LEFT, counts, strict=True) if one)
+    if len(done := pace.done[-WINDOW:]) > 1:
+        values = {"weeks": len(done), "done": sum(done), "added": sum(pace.added[-WINDOW:])}
+        yield message("In the last %(weeks)s weeks: %(done)s finished, %(added)s added."), values
     if chain > 1:
-        yield f"{chain} items must be finished one after another."
+        yield message("%(count)s items must be finished one after another."), {"count": chain}
 
 
 def _apart(past: list[Past]) -> int:
@@ -241,7 +259,3 @@ def _apart(past: list[Past]) -> int:
         if one.made >= free:
             count, free = count + 1, one.due
     return count
-
-
-def _count(count: int, noun: str) -> str:
-    return f"{count:,} {noun}{'' if count == 1 else 's'}"

@@ -1,10 +1,12 @@
 """The work of one master issue as data for pages. It counts as the roll-up does."""
 
+from collections import Counter
 from collections.abc import Container, Sequence
 from dataclasses import asdict, replace
+from functools import cached_property
 from itertools import chain
 
-from bot.dashboard.forecast import forecast, trend
+from bot.dashboard.forecast import Forecast, forecast, trend
 from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.ranking import silenced_in
 from bot.features.checks.findings import findings
@@ -13,9 +15,9 @@ from bot.features.rollup.data import picture
 from bot.state.feature_tables.claims import taken
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of
-from bot.vocabulary import FOREVER, IssueId
+from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.graph import reached
-from bot.work.status import Why, ending
+from bot.work.status import Status, Why, ending
 from bot.work.texts import as_data
 
 ROWS = 25
@@ -23,23 +25,33 @@ ROWS = 25
 NAMED = 5
 """Items that one row names."""
 STATUSES = ("waiting", "in progress", "on hold", "ready", "done", "dropped")
+"""The lists of ``/work``, and the ``status`` of a row. Both were released before the seven statuses."""
+OPEN = (Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW, Status.BLOCKED, Status.ON_HOLD)
 INDIRECT = "indirect"
 """The list of the open items that are no work of the master issue, but that its work waits for."""
 
 
 class Plan:
-    def __init__(self, master: IssueId, viewer: Viewer) -> None:
+    def __init__(self, master: IssueId, viewer: Viewer, language: Language | None = None) -> None:
         self.master, self.viewer, self.audience = master, viewer, viewer.audience
+        self.language = language or self.audience.state.policy.language
         self.picture = shown = picture(master, viewer.audience)
         self._since = {wait.item: wait.since for wait in shown.waits}
         ended = (chain(*pieces) for pieces in (shown.done, shown.dropped))
         lists = self._since, shown.in_progress, shown.on_hold, shown.ready, *ended
         self.status = {one: STATUSES[nth] for nth, items in enumerate(lists) for one in items}
         self.blockers = {wait.item: wait.blockers for wait in shown.waits}
-        work = self.audience.work
-        self._own = {*reached(master, lambda one: map(work.original, work.work_of(one)))}
         name = self.audience.state.repositories[master.repo].snapshot.name
         self.path = f"/masters/{name}/{master.number}"
+
+    @cached_property
+    def _own(self) -> set[IssueId]:
+        work = self.audience.work
+        return {*reached(self.master, lambda one: map(work.original, work.work_of(one)))}
+
+    @cached_property
+    def forecast(self) -> Forecast:
+        return forecast(self.master, self.audience, self.language)
 
     def having(self, status: str) -> list[IssueId]:
         if status == INDIRECT:
@@ -47,13 +59,15 @@ class Plan:
         return [one for one, its in self.status.items() if its == status]
 
     def summary(self) -> Data:
-        shown, expected = self.picture, forecast(self.master, self.audience)
+        shown, expected = self.picture, self.forecast
+        statuses = Counter(map(self.audience.work.status, shown.open))
         weeks = trend(self.master, self.audience)
         dates = {"p50": iso(expected.p50), "p85": iso(expected.p85), "details": [*expected.details]}
         return {
             "item": self.viewer.item(self.master),
             "path": self.path,
             **shown.counts(),
+            "statuses": {one.value: statuses[one] for one in OPEN},
             "longest_wait": self.row(shown.waits[0].item) if shown.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
             "forecast": asdict(expected) | dates,
@@ -72,7 +86,7 @@ class Plan:
             "stage": held.stage.value.replace("-", " ") if held else None,
             "by": held.by if held else None,
             "pull": self.viewer.item(held.pull) if held and held.pull else None,
-            "waits_for": _some(blockers, self.viewer, drawn),
+            "waits_for": some(blockers, self.viewer, drawn),
             "failing": len(failing(state, item)),
             "since": iso(self._since.get(item)),
             "awaited_by": self.picture.awaited[item],
@@ -119,6 +133,7 @@ class Plan:
         return {
             "item": self.viewer.item(pull),
             "free": found.free,
+            "waits_for": some([one.item for one in found.open], self.viewer, most=2),
             "dependencies": report([found], "", level, self.audience).title,
             "level": level.value,
             "passed": sum(not run.failed for run in RUNS.of(state).get(pull, ())),
@@ -132,6 +147,9 @@ class Plan:
         }
 
 
-def _some(items: Sequence[IssueId], viewer: Viewer, also: Container[IssueId] = ()) -> Data:
-    named = [viewer.item(one) for nth, one in enumerate(items) if nth < NAMED or one in also]
+def some(
+    items: Sequence[IssueId], viewer: Viewer, also: Container[IssueId] = (), most: int = NAMED
+) -> Data:
+    """The first ``most`` items and those of ``also``, and how many more there are."""
+    named = [viewer.item(one) for nth, one in enumerate(items) if nth < most or one in also]
     return {"named": named, "more": len(items) - len(named)}

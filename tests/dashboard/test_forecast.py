@@ -57,12 +57,11 @@ class Plan(Scene):
 
 def test_a_steady_pace_gives_dates_and_a_record() -> None:
     said = Plan().said()
-    assert said.summary == "Done by 2024-11-09 with a chance of 50 %, by 2024-11-19 with 85 %."
-    assert said.record == (
-        "Of 11 past forecasts for the next items, 11 held (100 %), over 2 separate periods."
-    )
+    assert said.summary == "Likely done by 2024-11-19, perhaps by 2024-11-09."
+    assert said.record == "Tried on this plan's past, 11 of 11 four-week forecasts held."
     assert Plan().said() is said, "the same inputs are not computed again"
-    assert " held, over" in Plan(14).said().record, "too few for a percentage"
+    assert (young := Plan(12).said()).past
+    assert "too short" in young.record, "forecasts that overlap prove nothing"
 
 
 def test_a_pace_that_drifted_widens_the_forecast() -> None:
@@ -99,18 +98,18 @@ def test_blockers_outside_count_and_chains_take_turns() -> None:
 
 
 def test_without_a_basis_there_is_no_date() -> None:
-    assert "too little history" in Plan(0).refusal()
-    assert "too little history" in Plan(3).refusal()
+    assert "takes 5 finished items" in Plan(0).refusal()
+    assert "takes 5 finished items" in Plan(3).refusal()
     plan = Plan(4)
-    assert plan.said().record == "No past forecast can be checked yet."
+    assert "too short" in plan.said().record
     for _ in range(200):
         plan.part()
     assert "more than 2 years" in plan.refusal()
     for one in plan.done:  # closed, and not merged
         plan.tell(ItemObserved(replace(plan.state.items[one], kind=ItemKind.PULL_REQUEST)))
-    assert "too little history" in plan.refusal()
+    assert "takes 5 finished items" in plan.refusal()
     plan.item(1, state=ItemState.CLOSED)
-    assert "not open" in plan.refusal()
+    assert "closed" in plan.refusal()
 
 
 def test_past_forecasts_know_nothing_later_and_fail_when_work_stops() -> None:
@@ -144,14 +143,15 @@ def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
 
     said = forecast(master, audience)
     assert said.p85 is not None
-    assert said.details == (
-        "Left: 1 open item, 1 unticked task.",
+    assert said.details[1:] == (
+        "Open items: 1.",
+        "Tasks without an issue: 1.",
         "In the last 4 weeks: 5 finished, 0 added.",
     )
     weeks = [(week.done, week.total) for week in trend(master, audience, 5)]
     assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (5, 7)]
     outsider = replace(audience, state=seen_by(harness.state, {master.repo}))
-    assert forecast(master, outsider).details == ("Left: 1 unticked task.",)
+    assert forecast(master, outsider).details == ("Tasks without an issue: 1.",)
 
 
 def test_a_story_with_impossible_dates_is_refused() -> None:
@@ -199,9 +199,9 @@ def test_hidden_parts_and_what_is_below_them_do_not_count() -> None:
     hidden = team.add("B", f"Part of {team.add('A')}", "Vault")
     team.add("C", f"Part of {hidden}", "Vault")
     master, audience = team.id("WAZAA#29"), team.audience()
-    assert forecast(master, audience).details[0] == "Left: 3 open items."
+    assert forecast(master, audience).details[0] == "Open items: 3."
     outsider = replace(audience, state=seen_by(team.state, {master.repo}))
-    assert forecast(master, outsider).details == ("Left: 1 open item.",)
+    assert forecast(master, outsider).details == ("Open items: 1.",)
 
 
 @pytest.mark.parametrize("nested", [False, True])
@@ -219,6 +219,6 @@ def test_idle_work_has_no_date_until_it_resumes() -> None:
     plan = Plan(0)
     for closed in range(56, 112, 2):
         plan.part(closed=closed)
-    assert plan.refusal() == "No forecast: no item was finished in the last 8 weeks."
+    assert plan.refusal() == "No date yet: nothing was finished in the last 8 weeks."
     plan.part(closed=55)
     assert plan.said().p85

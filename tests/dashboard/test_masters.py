@@ -56,13 +56,14 @@ def test_the_pages_show_the_plan_as_the_roll_up_does(harness: AgentHarness) -> N
     ]
     assert [(one["by"], one["stage"]) for one in page["working"]["rows"]] == [("@tom", "in review")]
     assert "FLUENCE#20" in page["checks"]["rows"][0]["dependencies"]
-    for words in ("Lint</bdi> failed", "Announce it", "/29#issuecomment-", "• WAZAA#31 “A chore”"):
+    for words in ("Lint</bdi> failed", "Announce it", "1 draft"):
         assert words in visitor.html(PAGE)
     assert "A chore" in visitor.html(f"{PAGE}/work?status=waiting")
     picture = visitor.get(f"{PAGE}.svg")
     assert picture.headers["content-type"] == "image/svg+xml"
     assert "</text>  & more" in ET.fromstring(picture.content).itertext()
-    for wrong in ("?at=soon", "?at=2026", f"?at={'9' * 30}", "/work?page=0", "/work?status=x"):
+    times = "?at=soon", "?at=2026", f"?at={'9' * 30}"
+    for wrong in (*times, "?view=x", "?status=x", "/work?page=0", "/work?status=x"):
         assert visitor.get(PAGE + wrong).status_code == 400
     assert visitor.get("/masters/gerivdb/WAZAA/31").status_code == 404
 
@@ -83,11 +84,11 @@ def test_indirect_items_are_ready_or_worked_on(harness: AgentHarness) -> None:
 
 def test_silences_are_named_to_those_who_see_their_items(harness: AgentHarness) -> None:
     harness.says("anna", "Vault#7", "/ecos silence stale")
-    assert "in force" not in Visitor(harness).html(PAGE)
+    assert "silenced" not in Visitor(harness).html(PAGE)
     harness.says("anna", PLAN, "/ecos silence scope for 14d")
-    assert "1 silence is in force" in Visitor(harness).html(PAGE)
+    assert "1 warning is silenced" in Visitor(harness).html(PAGE)
     html = Visitor(harness, "anna").html(PAGE)
-    assert "2 silences are in force" in html
+    assert "2 warnings are silenced" in html
     ids = re.findall(r' id="(.*?)"', html)
     assert len(ids) == len({*ids})
 

@@ -255,7 +255,7 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "hidden work changes the forecast": (
         plan,
         "forecast",
-        lambda item, audience: forecast(item, everything(audience)),
+        lambda item, audience, language: forecast(item, everything(audience), language),
     ),
     "hidden work counts in events": (
         Record,

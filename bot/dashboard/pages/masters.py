@@ -2,15 +2,23 @@
 
 from collections import Counter
 from collections.abc import Callable, Hashable
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from functools import partial
 
 from bot.dashboard.cache import Cache
+from bot.dashboard.filters import Filters
 from bot.dashboard.graphs.plan import graph
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
 from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
+from bot.dashboard.plan_views.board import board
+from bot.dashboard.plan_views.burn_up import burn_up
+from bot.dashboard.plan_views.contents import Contents
+from bot.dashboard.plan_views.tree import tree
 from bot.dashboard.signals import drafts, signal_row
+from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import signals_of
 from bot.orchestrator.runtime.recovery import recorded_at
@@ -18,39 +26,70 @@ from bot.orchestrator.say.wording import day
 from bot.state.repo_settings import masters
 from bot.vocabulary import Index, Instant, IssueId
 
+VIEWS = ("tree", "board", "graph")
 LISTED = 100
 """Rows on a page of a list."""
 LISTS = (*STATUSES, INDIRECT)
 STEPS = (86_400, 3_600, 60)
-"""Seconds between the positions of the slider: the longest that gives it more than a few."""
+"""Seconds between the times that the released field ``slider`` offers."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Choice:
+    """What the address asks for. ``under``: the item whose parts the tree shows. ``twin``: it is read as JSON."""
+
+    view: str
+    filters: Filters
+    under: IssueId | None
+    page: int
+    twin: bool
 
 
 async def master(viewer: Viewer, request: Request) -> Data:
     item, at = _asked(viewer, request)
-    data = await _of_plan("master", viewer, request, _master)
+    choice = _chosen(viewer, request)
+    data = await _of_plan(choice, viewer, request, partial(_master, choice))
     start = max(viewer.audience.state.items[item].created_at, request.parts.kept(_began)) // 1000
     now = request.parts.now() // 1000
     step = next((one for one in STEPS if now - start > 7 * one), STEPS[-1])
     low, high = ((one // step + 1) * step for one in (min(start, now), now))
     value = high if at is None else at // 1000
     slider = {"min": low, "max": high, "step": step, "value": value, "from": iso(low * 1000)}
-    return data | {"slider": slider, "today": day(request.parts.now())}
+    return data | {
+        "history_from": iso(1000 * min(start, now)),
+        "today": day(request.parts.now()),
+        **({"slider": slider} if choice.twin else {}),
+    }
+
+
+async def drawing(viewer: Viewer, request: Request) -> Data:
+    return await master(viewer, replace(request, query={**request.query, "view": "graph"}))
+
+
+def _chosen(viewer: Viewer, request: Request) -> _Choice:
+    view, under = request.query.get("view") or VIEWS[0], request.query.get("under")
+    if view not in VIEWS:
+        raise UserMistake(message("The view must be tree, board or graph."))
+    repository, _, nth = (under or "").partition("#")
+    owner, _, repo = repository.partition("/")
+    root = viewer.find(owner, repo, nth) if under else None
+    return _Choice(view, Filters.of(request.query), root, number(request, "page", 1), twin=True)
 
 
 def _began(parts: Parts) -> Instant:
     return recorded_at(parts.ledger, Index(1))
 
 
-def _master(plan: Plan, as_of: str | None) -> Data:
+def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     """The past has no texts but today's titles: their authors may have taken them back."""
-    shown, viewer = plan.picture, plan.viewer
-    tasks = [] if as_of else shown.task_words(plan.audience)[1][:ROWS]
     data = {
+        "view": choice.view,
+        "page": choice.page,
+        "filters": choice.filters.data(plan.audience),
         "summary": plan.summary(),
-        "graph": graph(plan, {"at": as_of} if as_of else {}),
-        "ready": plan.ready(),
-        "tasks": {"rows": tasks, "more": shown.counts()["tasks"] - len(tasks)},
-        "working": plan.working(),
+        "burn_up": burn_up(plan),
+        **_view(choice, plan, as_of),
+        **(_lists(plan, as_of) if choice.twin else {}),
     }
     if as_of:
         return data
@@ -58,26 +97,53 @@ def _master(plan: Plan, as_of: str | None) -> Data:
     return data | {
         "checks": plan.checks(),
         "silences": plan.silences(),
-        "drafts": [*drafts(plan.master, viewer)],
+        "drafts": [*drafts(plan.master, plan.viewer)],
         "signals": {
-            "rows": [signal_row(one, viewer) for one in found[:ROWS]],
+            "rows": [signal_row(one, plan.viewer) for one in found[:ROWS]],
             "more": dict(Counter(one.rule.value for one in found[ROWS:])),
         },
+    }
+
+
+def _view(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
+    data, filters = Data(), choice.filters
+    if choice.view == "graph" or choice.twin:
+        query = filters.query | ({"at": as_of} if as_of else {})
+        data["graph"] = graph(plan, query, filters.passes(plan.audience) if filters else None)
+    if choice.view == "tree":
+        data["tree"] = tree(Contents(plan, filters, texts=not as_of), choice.under, choice.page)
+    if choice.view == "board":
+        data["board"] = board(Contents(plan, filters, texts=not as_of), choice.page)
+    return data
+
+
+def _lists(plan: Plan, as_of: str | None) -> Data:
+    """Only programs read these."""
+    shown = plan.picture
+    tasks = [] if as_of else shown.task_words(plan.audience)[1][:ROWS]
+    return {
+        "ready": plan.ready(),
+        "tasks": {"rows": tasks, "more": shown.counts()["tasks"] - len(tasks)},
+        "working": plan.working(),
     }
 
 
 async def work(viewer: Viewer, request: Request) -> Data:
     status, page = request.query.get("status", STATUSES[0]), number(request, "page", 1)
     if status not in LISTS:
-        raise UserMistake(f"Choose one of these as the status: {', '.join(LISTS)}.")
+        raise UserMistake(
+            message(
+                "The list must be waiting, in progress, on hold, ready, done, dropped or indirect."
+            )
+        )
 
     def listed(plan: Plan, _: str | None) -> Data:
-        items = plan.having(status)[(page - 1) * LISTED :]
+        items, contents = plan.having(status)[(page - 1) * LISTED :], Contents(plan, Filters())
         return {
             "status": status,
             "page": page,
             "counts": {one: len(plan.having(one)) for one in LISTS},
-            "rows": [*map(plan.row, items[:LISTED])],
+            "rows": [plan.row(one) | {"line": contents.line(one)} for one in items[:LISTED]],
             "more": len(items[LISTED:]),
         }
 
@@ -91,14 +157,16 @@ async def _of_plan(
     then = None if at is None else await request.parts.kept(Past).state(item, at)
 
     def compute(today: Viewer) -> Data:
-        plan = Plan(item, looking_back(today, then, at) if then and at else today)
+        seen = looking_back(today, then, at) if then and at else today
+        plan = Plan(item, seen, today.audience.state.policy.language)
         known = item in plan.audience.state.items
         head = {"item": today.item(item), "path": plan.path, "as_of": iso(at), "known": known}
         return (
             head | make(plan, iso(at)) | {"erased": False}
         )  # kept for programs: counts need no texts
 
-    kind = "master" if name == "master" and at is None else "lists and history"
+    usual = isinstance(name, _Choice) and not (name.filters or name.under or name.page > 1 or at)
+    kind = "master" if usual else "lists and history"
     return await request.parts.kept(Cache).get((name, item, at), viewer, compute, kind)
 
 
@@ -118,14 +186,14 @@ def _asked(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
         at = 1000 * max(1, int(when.replace(tzinfo=when.tzinfo or UTC).timestamp()))
     except (ValueError, OverflowError, OSError):
         raise UserMistake(
-            "Give the time as 2026-03-02, as 2026-03-02T09:30, or in seconds since 1970."
+            message("Give the time as 2026-03-02, as 2026-03-02T09:30, or in seconds since 1970.")
         ) from None
     return item, Instant(at) if at < request.parts.now() else None
 
 
 _ONE = "/masters/{owner}/{repo}/{number:int}"
 PAGES = (
-    Page(_ONE, "Master issue", "master.html", master),
-    Page(f"{_ONE}.svg", "Graph", "graph.svg", master),
-    Page(f"{_ONE}/work", "Work", "work.html", work),
+    Page(_ONE, message("Plan"), "master.html", master),
+    Page(f"{_ONE}.svg", message("Graph"), "graph.svg", drawing),
+    Page(f"{_ONE}/work", message("Work as lists"), "work.html", work),
 )

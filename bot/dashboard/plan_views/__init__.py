@@ -1,0 +1,1 @@
+"""The tree, the board and the chart on the page of a plan."""

@@ -1,0 +1,41 @@
+"""A plan as a board: a column for each status, and one for the tasks that have no issue."""
+
+from bot.dashboard.page import Data
+from bot.dashboard.plan_views.contents import Contents, Part, Task
+from bot.work.status import Status
+
+CARDS, LISTED = 15, 100
+"""Of one column: on the board, and on a page that has only this status."""
+COLUMNS = (
+    *(None, Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW),
+    *(Status.BLOCKED, Status.ON_HOLD, Status.DONE, Status.DROPPED),
+)
+
+
+def board(contents: Contents, page: int) -> Data:
+    """Ready items are in the order of ``ecos ready``, the longest waits first, and the newest of what has ended."""
+    plan = contents.plan
+    ended = (one for one in contents.parent if not plan.audience.open(one))
+    tasks = (one for one in contents.parts[plan.master] if isinstance(one, Task))
+    newest = sorted(ended, key=lambda one: (-plan.audience.since(one), one))
+    parts: list[Part] = [*plan.picture.open, *newest, *tasks]
+    columns: dict[Status | None, list[Part]] = {status: [] for status in COLUMNS}
+    for part in filter(contents.matches, parts):
+        columns[contents.status(part)].append(part)
+    start, size = ((page - 1) * LISTED, LISTED) if contents.filters.status else (0, CARDS)
+
+    def card(part: Part) -> Data:
+        outside = not isinstance(part, Task) and part not in contents.parent
+        return contents.line(part) | {"outside": outside}
+
+    return {
+        "columns": [
+            {
+                "status": status and status.value,
+                "count": len(found),
+                "rows": [*map(card, found[start : start + size])],
+                "more": len(found[start + size :]),
+            }
+            for status, found in columns.items()
+        ]
+    }

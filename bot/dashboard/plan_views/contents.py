@@ -1,0 +1,111 @@
+"""All that a plan contains, at any depth, and what the filters leave of it. The tree and the board show this."""
+
+from dataclasses import replace
+from functools import cache
+from typing import NamedTuple
+
+from bot.dashboard.filters import Filters, searchable
+from bot.dashboard.page import Data
+from bot.dashboard.plan import Plan, some
+from bot.record.fact import PlanEntry
+from bot.state.feature_tables.claims import Stage, taken
+from bot.state.feature_tables.runs import failing
+from bot.vocabulary import IssueId
+from bot.work.plan import Progress, is_pull, progress
+from bot.work.status import STATUS_OF, Status, Why, is_dropped
+from bot.work.texts import reason_words
+
+
+class Task(NamedTuple):
+    """An entry of the plan ``of`` that stands for no item."""
+
+    of: IssueId
+    entry: PlanEntry
+
+
+Part = IssueId | Task
+
+
+class Contents:
+    """``parts``: those of the plan and of each item that has work, in the order of its text; parents come first.
+
+    ``parent``: of an item that several contain, the one nearest to the plan. ``outside``: the open items that the plan
+    only waits for. Without ``texts``, tasks have no words.
+    """
+
+    def __init__(self, plan: Plan, filters: Filters, *, texts: bool = True) -> None:
+        self.plan, self.filters, self._texts = plan, filters, texts
+        self.work = work = plan.audience.work
+        self.passes = cache(filters.passes(plan.audience))
+        self.progress: dict[IssueId, Progress] = {}
+        self.parts: dict[IssueId, list[Part]] = {}
+        self.parent: dict[IssueId, IssueId] = {}
+        self._words: dict[Task, str] = {}
+        for whole in (queue := [plan.master]):
+            found = plan.picture.progress if whole == plan.master else progress(whole, work)
+            self.progress[whole], self.parts[whole] = found, self._parts(whole, found)
+            for part in self.parts[whole]:
+                if not isinstance(part, Task) and part not in self.parent:
+                    self.parent[part] = whole
+                    if work.work_of(part) and not is_dropped(part, work.state):
+                        queue.append(part)
+        self.outside = [one for one in plan.picture.open if one not in self.parent]
+
+    def _parts(self, whole: IssueId, found: Progress) -> list[Part]:
+        parts = list[Part]()
+        for piece in found.pieces:
+            parts += [Task(whole, piece.entry)] if piece.entry and not piece.items else piece.items
+        return [one for one in dict.fromkeys(parts) if one not in (whole, self.plan.master)]
+
+    def status(self, part: Part) -> Status | None:
+        """An open task has none: nobody can work on it before it has an issue."""
+        if isinstance(part, Task):
+            return Status.DONE if part.entry.ticked else None
+        return self.work.status(part)
+
+    def matches(self, part: Part) -> bool:
+        if not isinstance(part, Task):
+            return self.passes(part)
+        filters = self.filters
+        if replace(filters, q="", status="") or filters.status not in ("", self.status(part)):
+            return False
+        return all(one in searchable(self.words(part)) for one in searchable(filters.q).split())
+
+    def words(self, task: Task) -> str:
+        if self._texts and task not in self._words:
+            entries = self.progress[task.of].tasks
+            tasks = (Task(task.of, one) for one in entries)
+            self._words.update(zip(tasks, self.plan.audience.tasks(task.of, entries), strict=True))
+        return self._words.get(task, "")
+
+    def line(self, part: Part) -> Data:
+        """For the macros of ``plan/lines.html``."""
+        viewer, status = self.plan.viewer, self.status(part)
+        if isinstance(part, Task):
+            return {"item": None, "task": self.words(part), "status": status and status.value}
+        state, found = self.work.state, self.progress.get(part)
+        held = taken(part, state) if self.work.is_open(part) else None
+        pull = held.pull if held else None
+        author = self.work.is_open(part) and is_pull(part, self.work)
+        return {
+            "item": viewer.item(part),
+            "status": self.work.status(part).value,
+            "by": f"@{state.items[part].author.login}" if author else held.by if held else "",
+            "pull": viewer.item(pull) if pull else None,
+            "failing": self.work.is_open(part) and bool(failing(state, pull or part)),
+            "waits_for": some([one.item for one in self.work.blockers(part)], viewer, most=2),
+            "blocks": self.plan.picture.awaited[part] if status is Status.READY else 0,
+            "note": self._note(part),
+            "progress": {"done": found.done, "total": found.total} if found else None,
+        }
+
+    def _note(self, item: IssueId) -> str:
+        """The reason for a status, where the rest of the line does not show it."""
+        for reason in self.work.standing(item).reasons[:1]:
+            if (
+                STATUS_OF[reason.why] in (Status.ON_HOLD, Status.DROPPED)
+                or reason.why in (Why.SIDE_BRANCH, Why.UPSTREAM)
+                or (reason.taken and reason.taken.stage in (Stage.STUCK, Stage.MERGED))
+            ):
+                return str(reason_words(reason, self.plan.audience.short, self.plan.language))
+        return ""

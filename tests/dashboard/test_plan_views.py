@@ -1,0 +1,145 @@
+"""The tree, the board and the chart of a plan."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from bot.dashboard.filters import Filters
+from bot.dashboard.page import Data, Viewer
+from bot.dashboard.plan import Plan
+from bot.dashboard.plan_views import board, tree
+from bot.dashboard.plan_views.burn_up import burn_up
+from bot.dashboard.plan_views.contents import Contents
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from bot.vocabulary import DAY, Instant, Relation
+from tests.dashboard import test_forecast
+from tests.dashboard.test_masters import PAGE, PLAN, TASKS
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import AgentHarness
+from tests.features.rollup import test_rollup
+from tests.replica.harness import place, policy
+
+
+@pytest.fixture(scope="module")
+def visitor() -> Visitor:
+    """FLUENCE#20 has three parts. WAZAA#31 waits for an item outside the plan."""
+    harness = AgentHarness(policy=policy(language="fr"))
+    harness.rewrite("anna", PLAN, TASKS)
+    for title in ("Old idea", "Cable", "Socket"):
+        harness.open("anna", "FLUENCE", title, "Part of #20")
+    harness.act(acts.CloseIssue("anna", place("FLUENCE#21").repo, 21, completed=False))
+    harness.say("anna", "FLUENCE#23", "/ecos claim")
+    harness.says("anna", "WAZAA#31", "Depends on gerivdb/ECOYSTEM#236")
+    return Visitor(harness)
+
+
+def name(row: Data) -> str:
+    return str(row["item"]["name"] if row["item"] else row["task"])
+
+
+def lines(rows: list[Data], level: int = 0) -> Iterator[str]:
+    for row in rows:
+        yield f"{'  ' * level}{name(row)}: {row['status']}"
+        yield from lines(row.get("parts", []), level + 1)
+
+
+def columns(visitor: Visitor, query: str = "") -> dict[str, list[str]]:
+    found = visitor.json(f"{PAGE}?view=board{query}")["board"]["columns"]
+    return {one["status"]: [*map(name, one["rows"])] for one in found if one["rows"]}
+
+
+def test_the_tree_has_open_work_first_and_progress_for_each_parent(visitor: Visitor) -> None:
+    found = visitor.json(PAGE)["tree"]
+    assert [*lines(found["rows"])] == [
+        "WAZAA#31: blocked",
+        "FLUENCE#20: in progress",
+        "  FLUENCE#22: ready",
+        "  FLUENCE#23: in progress",
+        "  FLUENCE#21: dropped",
+        "Announce it: None",
+        "Think: done",
+    ]
+    assert found["rows"][1]["progress"] == {"done": 0, "total": 2}
+    assert [*map(name, found["outside"]["rows"])] == ["ECOYSTEM#236"]
+    html = visitor.html(PAGE)
+    for words in ("non prévue", "@anna", "Pas encore de date", "Terminé : 1 sur 4"):
+        assert words in html
+    assert len(ids := re.findall(r' id="(.*?)"', html)) == len({*ids})
+
+
+def test_the_board_has_the_same_work_and_the_counts_of_the_head(visitor: Visitor) -> None:
+    found, counts = columns(visitor), visitor.json(PAGE)["summary"]["statuses"]
+    assert {status: len(found.get(status, ())) for status in counts} == counts
+    rows = visitor.json(PAGE)["tree"]
+    listed = map(str.strip, lines(rows["rows"] + rows["outside"]["rows"]))
+    assert {f"{one}: {status}" for status in found for one in found[status]} == {*listed}
+    assert "hors du plan" in visitor.html(f"{PAGE}?view=board")
+
+
+def test_filters_keep_the_parents_of_a_match_and_stay_in_the_tabs(visitor: Visitor) -> None:
+    found = visitor.json(f"{PAGE}?worker=anna")["tree"]
+    assert [*lines(found["rows"])] == ["FLUENCE#20: in progress", "  FLUENCE#23: in progress"]
+    assert not found["rows"][0]["matches"]
+    assert not found["outside"]["rows"]
+    assert columns(visitor, "&worker=anna") == {"in progress": ["FLUENCE#23"]}
+    assert columns(visitor, "&q=ANNOUNCE") == {None: ["Announce it"]}
+    assert columns(visitor, "&status=done") == {"done": ["Think"]}
+    html = visitor.html(f"{PAGE}?q=nothing")
+    assert "Rien ne correspond" in html
+    assert f'href="{PAGE}?view=board&amp;q=nothing"' in html
+
+
+@pytest.mark.long
+def test_links_lead_to_all_that_is_cut(visitor: Visitor, monkeypatch: pytest.MonkeyPatch) -> None:
+    for module, limit in ((tree, "TOP"), (tree, "BELOW"), (board, "CARDS"), (board, "LISTED")):
+        monkeypatch.setattr(module, limit, 1)
+    for start in ("?page=1&view=tree&q=e", "?view=board&q=e"):
+        due, texts = [PAGE + start], []
+        for address in due:
+            texts.append(visitor.html(address))
+            cut = re.findall(r'(?:class="more"><a|<a class="button") href="(/m.*?)"', texts[-1])
+            due += {one.replace("&amp;", "&") for one in cut} - {*due}
+        assert "Socket" not in texts[0]
+        for title in ("Cable", "Socket", "Old idea", "Announce it"):
+            assert title in "".join(texts)
+    assert visitor.get(f"{PAGE}?under=gerivdb/Vault%237").status_code == 404
+
+
+def plan_of(scene: test_forecast.Plan) -> Plan:
+    audience = Audience(scene.state, scene.titles.get, "", now=Instant(test_forecast.TODAY * DAY))
+    unused: Any = None
+    return Plan(test_rollup.PLAN, Viewer(None, False, frozenset(), audience, unused))
+
+
+def test_a_deep_tree_with_a_cycle_ends() -> None:
+    scene = test_forecast.Plan(0)
+    last = scene.left[0]
+    for _ in range(tree.LEVELS + 1):
+        last = scene.part(of=last)
+    scene.link(scene.left[0], Relation.PART_OF, last)
+    contents = Contents(plan_of(scene), Filters())
+
+    row = tree.tree(contents, None, 1)["rows"][0]
+    for _ in range(tree.LEVELS - 1):
+        (row,) = row["parts"]
+    assert (row["parts"], row["more"]) == ([], 1)
+    (again,) = tree.tree(contents, last, 1)["rows"]
+    assert (again["item"]["number"], again["parts"]) == (scene.left[0].number, [])
+
+
+def test_the_band_leads_from_today_to_both_dates() -> None:
+    scene = test_forecast.Plan()
+    began = Instant((test_forecast.TODAY - 153) * DAY)
+    master = replace(scene.state.items[test_rollup.PLAN], created_at=began)
+    scene.state.items = scene.state.items.set(master.id, master)
+
+    chart = burn_up(plan_of(scene))
+
+    assert chart is not None
+    assert (chart["from"][:10], chart["to"][:10], chart["top"]) == ("2024-05-03", "2024-11-19", 50)
+    assert chart["band"] == "77,20 95,0 100,0", "40 of 50 are done; 154, 190 and 200 days"
+    assert chart["done"].split()[:: len(chart["done"].split()) - 1] == ["0,100", "77,20"]
