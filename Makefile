@@ -153,7 +153,7 @@ test-browser: setup $(CLIENTS)/browser/.installed ## the demo and its dashboard 
 	ECOS_LONG=1 CHROMIUM="$${CHROMIUM:-chromium}" $(BIN)/pytest -q tests/dashboard/test_browser.py
 
 $(CLIENTS)/browser/.installed: Makefile
-	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) playwright-core@1.64.1
+	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) playwright-core@1.64.1 axe-core@4.14.1
 	@touch $@
 
 # Without redis-server or etcd, pytest skips the tests that need it and says so. With REDIS_SERVER=PROGRAM and

@@ -3,13 +3,14 @@
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from bot.api.server import Server, listen, url_of
 from bot.app import Adapters, Bot, Opened, Timeouts
 from bot.cluster.group import policy
 from bot.cluster.group.local import Shared
+from bot.config.dashboard import key_for
 from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
 from bot.config.settings import Settings
 from bot.feature_list import register_features
@@ -36,6 +37,7 @@ class Running:
     url: str
     kill: Callable[[], None]
     dashboard: str | None = None
+    dashboard_key: str = field(default="", repr=False)
 
     @property
     def ended(self) -> bool:
@@ -87,9 +89,8 @@ async def running(
         bot.messaging.start(bot.performers, settings.local_queues, sessions=bot.sessions)
         stack.push_async_callback(bot.messaging.close)
         killed = _follow(stack, bot)
-        front, end_requests = bot.web(
-            operator_token(settings.data_dir, shared.token if shared else None)
-        )
+        token = operator_token(settings.data_dir, shared.token if shared else None)
+        front, end_requests = bot.web(token)
         tasks += (_started(stack, bot, name, work) for name, work in _essential(bot))
         server = Server(front, bot.meters.connection)
         serving = supervisor.start("server", server.serve(sockets=[listening]))
@@ -101,24 +102,36 @@ async def running(
             )
             stack.push_async_callback(_stopped, second, sharing)
         stack.callback(end_requests)
-        dashboard = await _dashboard(stack, bot, adapters) if settings.dashboard else None
+        dashboard, key = await _dashboard(stack, bot, adapters, token)
         url, address = url_of(listening), address_in(settings.data_dir)
         write_private(address, f"{url}\n")
         stack.callback(remove_file, address)
-        yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard)
+        yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard, key)
 
 
-async def _dashboard(stack: AsyncExitStack, bot: Bot, adapters: Adapters) -> str:
+async def _dashboard(
+    stack: AsyncExitStack, bot: Bot, adapters: Adapters, token: str
+) -> tuple[str | None, str]:
+    """Its address and its key."""
+    if (own := bot.settings.dashboard) is None:
+        return None, ""
     from bot.dashboard import page, service  # noqa: PLC0415 only a bot that has one loads it
 
-    settings, messaging = bot.settings, bot.messaging
+    own = replace(own, key=key_for(own, token))
+    settings, messaging = replace(bot.settings, dashboard=own), bot.messaging
     parts = page.Parts(
-        bot.calls, messaging.feed, bot.sessions, settings.pages, messaging, bot.group
+        bot.calls,
+        messaging.feed,
+        bot.sessions,
+        settings.pages,
+        messaging,
+        bot.group,
+        bot.runs.reports,
     )
     serving = service.serving(
         settings, parts, bot.meters.connection, bot.supervisor, adapters.dashboard
     )
-    return await stack.enter_async_context(serving)
+    return await stack.enter_async_context(serving), own.key
 
 
 def _follow(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:

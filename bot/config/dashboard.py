@@ -1,5 +1,6 @@
 """Reads the settings of the dashboard."""
 
+import hmac
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -30,7 +31,10 @@ class Open(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DashboardSettings:
-    """Without ``url`` it answers only under the names of loopback. ``operators``: logins in lower case."""
+    """Without ``url`` it answers only under the names of loopback. ``operators``: logins in lower case.
+
+    ``key``: see :func:`key_for`. It is set at the start.
+    """
 
     port: int
     host: str = "127.0.0.1"
@@ -39,6 +43,26 @@ class DashboardSettings:
     client_secret: str = field(default="", repr=False)
     operators: tuple[str, ...] = ()
     open: Open = Open.NO
+    key: str = field(default="", repr=False)
+
+    @property
+    def takes_key(self) -> bool:
+        """Only without sign-in, and never unencrypted over a network."""
+        parts = urlsplit(self.url)
+        return not self.client_id and (parts.scheme != "http" or parts.hostname in LOOPBACK)
+
+
+def key_for(settings: DashboardSettings, operator_token: str) -> str:
+    """Who has it acts as the operator. Like the token, it is new at each start. Empty if the dashboard takes none."""
+    key = hmac.digest(operator_token.encode(), b"dashboard key", "sha256").hex()[:32]
+    return key if settings.takes_key else ""
+
+
+def addresses(settings: DashboardSettings, url: str, key: str) -> str:
+    """For the terminal. The address with the key has a line of its own where the other is meant to be shared."""
+    if key and settings.open is Open.NO:
+        return f"{url}/?key={key}"
+    return f"{url}\n  for you alone, with actions: {url}/?key={key}" if key else url
 
 
 def read_dashboard(text: Mapping[str, str]) -> DashboardSettings | None:
@@ -55,17 +79,14 @@ def read_dashboard(text: Mapping[str, str]) -> DashboardSettings | None:
         raise Misconfigured(f"{OPERATORS} is no list of logins: write it as anna,tom")
     missing = [name for name in (CLIENT_ID, CLIENT_SECRET) if not text[name]]
     host = host_address(HOST, text[HOST])
-    url = text[URL] and public_url(URL, text[URL], sign_in=not missing)
+    url = text[URL] and public_url(URL, text[URL], sign_in=not missing or text[OPEN] == Open.NO)
     if not text[PORT]:
         return None
     port = whole_number(PORT, text[PORT], 0, 65_535)
     if port and str(port) == text["ECOS_PORT"]:
         raise Misconfigured(f"{PORT} is the same as ECOS_PORT: give another port")
-    if len(missing) == 1 or (missing and text[OPEN] == Open.NO):
-        other = f", or set {OPEN}=public to do without sign-in" if missing[1:] else ""
-        raise Misconfigured(
-            f"{missing[0]} is not set: copy {' and '.join(missing)} from the App's settings on GitHub{other}"
-        )
+    if len(missing) == 1:
+        raise Misconfigured(f"{missing[0]} is not set: copy it from the App's settings on GitHub")
     return DashboardSettings(
         port, host, url, text[CLIENT_ID], text[CLIENT_SECRET], operators, Open(text[OPEN])
     )

@@ -41,12 +41,13 @@ class Live:
         self.uses: set[_Use] = set()
 
     async def events(self, look: Look) -> AsyncIterator[str]:
-        sent, applied = "", -1
+        sent, seen = "", (-1, -1)
         for tick in count():
             if due := tick % ROUND == 0:
                 yield ":\n\n"  # proxies close silent connections
-            if due or applied != self._parts.state.applied:
-                applied = self._parts.state.applied
+            now = self._parts.state.applied, self._parts.reports.changes
+            if due or seen != now:
+                seen = now
                 if (version := await self._look(look)) is None:
                     return
                 if version != sent:

@@ -8,7 +8,8 @@ from typing import Any, TypeVar, cast
 from bot.api.calls import Calls
 from bot.cluster.group.service import GroupService
 from bot.cluster.untrusted.service import PbftService
-from bot.errors import UserMistake
+from bot.errors import Outage, UserMistake
+from bot.features.claims.runs.service.reports import Reports
 from bot.features.sessions.yjs.service import Sessions
 from bot.log.history import Reading
 from bot.messaging.events.feed import Feed
@@ -41,6 +42,7 @@ class Parts:
     pages: str
     messaging: Messaging | None = None
     group: GroupService | PbftService | None = None
+    reports: Reports = field(default_factory=Reports)
     _kept: dict[object, object] = field(default_factory=dict)
 
     @property
@@ -74,6 +76,13 @@ class Viewer:
     audience: Audience
     role: Callable[[RepoId], Awaitable[Permission]]
 
+    async def may(self, needed: Permission, repo: RepoId) -> bool:
+        """Whether to show what needs this role. Not if GitHub cannot say."""
+        try:
+            return (await self.role(repo)).covers(needed)
+        except Outage:
+            return False
+
     def find(self, owner: str, repo: str, number: int | str) -> IssueId:
         """Raises NotFound."""
         state, wanted = self.audience.state, f"{owner}/{repo}".casefold()
@@ -100,12 +109,13 @@ class Viewer:
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """``path``: the parameters in the page's path."""
+    """``path``: the parameters in the page's path. ``twin``: it asks for JSON."""
 
     parts: Parts
     path: Mapping[str, Any]
     query: Mapping[str, str]
     form: Mapping[str, str] = field(default_factory=dict)
+    twin: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +125,7 @@ class Page:
     Open pages are refreshed when their data changes, so it should not contain the current time.
     ``menu``: its position in the navigation. ``operators``: others get 403.
     ``action`` answers a POST of the macro ``form`` by a user who is signed in; then the page is shown again.
+    Unless it is ``live``, it does not change while somebody reads it.
     """
 
     path: str
@@ -124,6 +135,7 @@ class Page:
     menu: int | None = None
     operators: bool = False
     action: Callable[[Viewer, Request], Awaitable[None]] | None = None
+    live: bool = True
 
 
 def iso(at: int | None) -> str | None:

@@ -55,6 +55,7 @@ def cookie_key(settings: Settings) -> bytes:
     """Whoever has only the client secret must not be able to sign cookies.
 
     With a user's token there is no key to derive it from, so it is random, and sign-ins end with the process.
+    A visit that began with the operator's key ends with that key.
     """
     assert settings.dashboard is not None
     private = "".join(settings.private_key.split()).encode()
@@ -62,6 +63,6 @@ def cookie_key(settings: Settings) -> bytes:
         private = settings.pbft.key
     return hmac.digest(
         private or os.urandom(32),
-        f"dashboard {settings.dashboard.client_secret}".encode(),
+        f"dashboard {settings.dashboard.client_secret or settings.dashboard.key}".encode(),
         "sha256",
     )

@@ -2,6 +2,7 @@
 
 import asyncio
 import re
+import secrets
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -14,7 +15,8 @@ from starlette.responses import PlainTextResponse, RedirectResponse, Response
 from starlette.routing import compile_path
 from starlette.types import Receive, Scope, Send
 
-from bot.config.dashboard import CALLBACK, LOOPBACK, OPERATORS, URL, DashboardSettings, Open
+from bot.config.dashboard import CALLBACK, LOOPBACK, URL, DashboardSettings, Open
+from bot.dashboard.actions import ACTIONS
 from bot.dashboard.cookies import Cookies, Visit, same
 from bot.dashboard.live import Live, Stream
 from bot.dashboard.page import Data, Forbidden, NotFound, Page, Parts, Request
@@ -22,16 +24,20 @@ from bot.dashboard.pages import (
     activity,
     agents,
     deliveries,
+    drafts,
     home,
     masters,
     operations,
     related,
+    runs,
     search,
 )
 from bot.dashboard.render import Frame, as_html, as_json, static, version_of
 from bot.dashboard.sign_in import Provider, SignIn, own_path
+from bot.dashboard.translation import message
 from bot.dashboard.viewers import Viewers
 from bot.errors import Outage, UserMistake
+from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 
 HEADERS = {
     "content-security-policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
@@ -44,8 +50,15 @@ HEADERS = {
     "x-frame-options": "DENY",
     "x-robots-tag": "noindex",
 }
-LONGEST_FORM, LONGEST_PATH = 16_384, 1_000
+LONGEST_FORM, LONGEST_PATH = 40_000, 1_000
 _HOST = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
+_NEEDS_SIGN_IN = message("Sign in to see the work in the repositories that you can read.")
+_NEEDS_KEY = message(
+    "Open the address with the key that ecos printed when it started. Each start has a new key."
+)
+_FOR_OPERATORS = message(
+    "This page is for operators. Ask one to add your login to ECOS_DASHBOARD_OPERATORS."
+)
 
 
 def all_pages() -> tuple[Page, ...]:
@@ -53,11 +66,13 @@ def all_pages() -> tuple[Page, ...]:
         *activity.PAGES,
         *agents.PAGES,
         *deliveries.PAGES,
+        *drafts.PAGES,
         *home.PAGES,
         *masters.PAGES,
         *operations.PAGES,
         *related.PAGES,
         *search.PAGES,
+        *runs.PAGES,
     )
 
 
@@ -120,8 +135,10 @@ class Dashboard:
             return self._sign_in.begin(http)
         if self.settings.client_id and path == CALLBACK:
             return await self._sign_in.finish(http)
+        if self.settings.key and "key" in http.query_params:
+            return self._take_key(http)
         page, request = self._admit(http)
-        live = not request.query.get("at")
+        live = page.live and not request.query.get("at")
         if http.method == "GET" and http.headers.get("accept") == "text/event-stream":
             look = partial(self._version, http)
             return Stream(self.live, look, http.scope) if live else Response(status_code=204)
@@ -132,16 +149,27 @@ class Dashboard:
         frame = replace(frame, version=version, incomplete=incomplete, live=live)
         return as_html(page.template, data, frame)
 
+    def _take_key(self, http: Http) -> Response:
+        """Exchanges the key for a cookie, and removes it from the address."""
+        if not same(http.query_params["key"], self.settings.key):
+            raise _SignedOut(_NEEDS_KEY)
+        rest = urlencode([pair for pair in http.query_params.multi_items() if pair[0] != "key"])
+        back = own_path(f"{quote(http.scope['path'])}?{rest}".removesuffix("?"))
+        visit = self.cookies.of_user(KEY_HOLDER, secrets.token_urlsafe(16))
+        return self.cookies.set(RedirectResponse(back, 303), "user", visit)
+
+    def _signed_out(self) -> _SignedOut:
+        return _SignedOut(_NEEDS_KEY if self.settings.key else _NEEDS_SIGN_IN)
+
     def _admit(self, http: Http) -> tuple[Page, Request]:
         visit = self.cookies.visit(http)
         if visit is None and self.settings.open is Open.NO:
-            raise _SignedOut
+            raise self._signed_out()
         page, values = self._route(http.scope["path"])
         if not self._may_open(page, visit):
-            raise Forbidden(
-                f"This page is for operators. Ask one to add your login to {OPERATORS}."
-            )
-        return page, Request(self.parts, values, dict(http.query_params))
+            raise Forbidden(_NEEDS_KEY if self.settings.key else _FOR_OPERATORS)
+        twin = http.scope["path"].endswith(".json")
+        return page, Request(self.parts, values, dict(http.query_params), twin=twin)
 
     def _route(self, path: str) -> tuple[Page, dict[str, Any]]:
         path = "/" if path == "/index.json" else path.removesuffix(".json")
@@ -174,16 +202,22 @@ class Dashboard:
 
     async def _post(self, http: Http) -> Response:
         if (visit := self.cookies.visit(http)) is None:
-            raise (
-                _SignedOut if self.settings.client_id else Forbidden("This dashboard is read-only.")
-            )
+            if self.settings.client_id or self.settings.key:
+                raise self._signed_out()
+            raise Forbidden(message("This dashboard is read-only."))
         form = await _form(http)
         foreign = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
         if foreign or not same(form.pop("csrf", ""), self.cookies.csrf(visit.id)):
-            raise Forbidden("This form is out of date. Go back, reload the page, and try again.")
+            raise Forbidden(
+                message("This form is out of date. Go back, reload the page, and try again.")
+            )
         if http.scope["path"] == "/sign-out":
             self.cookies.end(visit)
             return self.cookies.set(RedirectResponse("/", 303), "user", "")
+        if action := ACTIONS.get(http.scope["path"]):
+            viewer, _ = await self.viewers.of(visit.user)
+            then = await action(viewer, Request(self.parts, {}, {}, form))
+            return RedirectResponse(then or _referrer(http), 303)
         page, request = self._admit(http)
         if page.action is None:
             return PlainTextResponse("Use GET.\n", 405, {"allow": "GET, HEAD"})
@@ -212,12 +246,18 @@ def _address(http: Http, path: str) -> str:
     return own_path(f"{quote(path)}?{http.query_params}".removesuffix("?"))
 
 
+def _referrer(http: Http) -> str:
+    """The page that had the form."""
+    found = re.fullmatch(r"https?://[^/]+(/.*)", http.headers.get("referer", ""))
+    return own_path(found[1]) if found else "/"
+
+
 async def _form(http: Http) -> dict[str, str]:
     body = b""
     async for chunk in http.stream():
         body += chunk
         if len(body) > LONGEST_FORM:
-            raise UserMistake("This form is too long. Go back and shorten it.")
+            raise UserMistake(message("This form is too long. Go back and shorten it."))
     return dict(parse_qsl(body.decode(errors="replace")))
 
 
@@ -225,22 +265,28 @@ def _explained(error: Exception) -> tuple[int, str, str]:
     """Status, title and advice."""
     match error:
         case _SignedOut():
-            return 401, "Sign in", "Sign in to see the work in the repositories that you can read."
+            return 401, message("Sign in"), str(error)
         case NotFound():
-            usual = "This page does not exist, or you may not see it. Check the address, and who is signed in."
-            return 404, "Not found", str(error) or usual
+            usual = message(
+                "This page does not exist, or you may not see it. Check the address, and who is signed in."
+            )
+            return 404, message("Not found"), str(error) or usual
         case Forbidden():
-            return 403, "Not allowed", str(error)
+            return 403, message("Not allowed"), str(error)
         case UserMistake():
-            return 400, "That did not work", str(error)
+            return 400, message("That did not work"), str(error)
         case Outage():
             # Its text may name what the viewer may not see.
             structlog.get_logger().warning(f"dashboard: {error}")
             return (
                 503,
-                "Not available",
-                "GitHub or a part of ecos does not answer. Try again in a minute.",
+                message("Not available"),
+                message("GitHub or a part of ecos does not answer. Try again in a minute."),
             )
         case _:
             structlog.get_logger().error("dashboard: a bug in a page", exc_info=error)
-            return 500, "A bug in ecos", "Tell the operator: the details are in the output of ecos."
+            return (
+                500,
+                message("A bug in ecos"),
+                message("Tell the operator: the details are in the output of ecos."),
+            )

@@ -303,6 +303,19 @@ class LookDue(FeatureInbound):
     item: IssueId
 
 
+@kind("command-submitted")
+class CommandSubmitted(FeatureInbound):
+    """A button of the dashboard. It counts as the command ``words`` of ``by`` in the thread of ``item``.
+
+    ``shown``: the version of the draft that the page showed.
+    """
+
+    item: IssueId
+    by: Actor
+    words: tuple[str, ...]
+    shown: TextId | None = None
+
+
 class CrewInbound(FeatureInbound):
     """What a crew wrote about other people's texts: it is erased with them."""
 

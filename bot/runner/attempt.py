@@ -17,7 +17,7 @@ from bot.features.claims.runs.operations import BEAT, END
 from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.log import Log
+from bot.runner.agents.log import Log, end_of
 from bot.runner.description import body_of, title_of
 from bot.runner.folder import Saved, Stage
 from bot.runner.git.program import shown
@@ -120,10 +120,13 @@ class Attempt:
     async def end(self, result: Result) -> None:
         """Tell the bot, which takes the issue back, or waits for its pull request."""
         name, token, pull = self._parts.profile.name, self.job.token, result.pull_request
-        end = runs.End(name, token, result.ending, self.seconds, self.dollars, pull)
+        end = runs.End(name, token, result.ending, self.seconds, self.dollars, pull, self._output())
         answer = await self._parts.bot.insist(END, end)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
         self._report(Event(event="ended", ending=result.ending, detail=detail))
+
+    def _output(self) -> str:
+        return end_of(self._files.log, runs.OUTPUT_SIZE)
 
     def _report(self, event: Event) -> None:
         job = self.job
@@ -162,7 +165,11 @@ class Attempt:
         """An agent that has finished is judged, even if it ended at its limit."""
         bot, progress = self._parts.bot, self.progress
         beat = runs.Beat(
-            self._parts.profile.name, self.job.token, self.seconds, self.dollars or None
+            self._parts.profile.name,
+            self.job.token,
+            self.seconds,
+            self.dollars or None,
+            self._output(),
         )
         alive, spent = progress.alive, progress.dollars or 0
         answer = await (bot.insist if insist else bot.call)(BEAT, beat)

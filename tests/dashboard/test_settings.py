@@ -12,7 +12,8 @@ SOUND = {"DASHBOARD_PORT": "8040", "CLIENT_ID": "id", "CLIENT_SECRET": "secret"}
     [
         ({}, "nobody may see queues"),
         ({"DASHBOARD_PORT": "8000"}, "the same as ECOS_PORT"),
-        ({"CLIENT_ID": "", "CLIENT_SECRET": ""}, "or set ECOS_DASHBOARD_OPEN=public"),
+        ({"CLIENT_ID": "", "CLIENT_SECRET": ""}, "an address with a key"),
+        ({"CLIENT_ID": "", "CLIENT_SECRET": "", "DASHBOARD_URL": "http://a.test"}, "with https"),
         ({"CLIENT_SECRET": "", "DASHBOARD_OPEN": "public"}, "ECOS_CLIENT_SECRET is not set"),
         ({"DASHBOARD_OPEN": "yes"}, "give no, public or everything"),
         ({"DASHBOARD_OPEN": "everything"}, "see private repositories"),

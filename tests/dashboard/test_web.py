@@ -113,7 +113,7 @@ def test_forms_need_their_token_and_end_with_the_sign_in(site: Site) -> None:
     tom, foreign = site.visitor("tom"), {"sec-fetch-site": "same-site"}
     assert tom.post("/", csrf="é").status_code == tom.post("/all").status_code == 403
     assert tom.send("POST", "/", data={"csrf": tom.csrf}, headers=foreign).status_code == 403
-    assert tom.post("/", text="x" * 20_000).status_code == 400
+    assert tom.post("/", text="x" * 50_000).status_code == 400
     assert tom.post("/?a=b", text="yes").headers["location"] == "/?a=b"
     copy = httpx.Cookies(tom.client.cookies)
     assert "Max-Age=0" in tom.post("/sign-out").headers["set-cookie"]

@@ -18,7 +18,13 @@ SETTINGS = DashboardSettings(
 
 
 def parts_of(harness: AgentHarness) -> Parts:
-    return Parts(harness.log_calls, harness.feed, harness.sessions, "https://github.com")
+    return Parts(
+        harness.log_calls,
+        harness.feed,
+        harness.sessions,
+        "https://github.com",
+        reports=harness.reports,
+    )
 
 
 def dashboard_of(harness: AgentHarness) -> Dashboard:

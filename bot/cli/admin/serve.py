@@ -13,6 +13,7 @@ from bot.cli.client.service import as_whom
 from bot.cli.client.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
 from bot.cluster.group.local import Shared
+from bot.config.dashboard import addresses
 from bot.config.folder import make_folder
 from bot.config.group import GroupFile
 from bot.config.pbft import PbftFile, read_member_file
@@ -96,8 +97,10 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
             started = True
             calm_collector()
             click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
-            if replica.dashboard:
-                click.echo(f"Dashboard: {replica.dashboard}")
+            if settings.dashboard and (url := replica.dashboard):
+                click.echo(
+                    f"Dashboard: {addresses(settings.dashboard, url, replica.dashboard_key)}"
+                )
             introducing = asyncio.create_task(_introduce(replica.bot))
             try:
                 await _until(stop, replica)

@@ -19,9 +19,9 @@ def dashboard(environment: Mapping[str, str], app: Registered | None = None) -> 
     if own is None:
         return
     url = own.url or f"http://127.0.0.1:{own.port or 'PORT'}"
-    yield ok(
-        "dashboard", f"the settings for {url} are valid{'' if own.client_id else '; no sign-in'}"
-    )
+    key = ": `ecos serve` prints an address with a key" if own.takes_key else ""
+    without = "" if own.client_id else f"; no sign-in{key}"
+    yield ok("dashboard", f"the settings for {url} are valid{without}")
     if own.client_id:
         yield skip("sign-in", f"not tried: the App's callback URL must be {url}{CALLBACK}")
         if app is None or not app.public:

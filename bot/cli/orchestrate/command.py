@@ -30,7 +30,7 @@ from bot.cli.terminal import Terminal
 from bot.cluster.group.local import LocalGroup, Shared
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted.founding import check_replicas
-from bot.config.dashboard import HOST, PORT
+from bot.config.dashboard import HOST, PORT, addresses, key_for
 from bot.config.folder import address_in, local_group_in, make_folder, operator_token
 from bot.config.group import EtcdAddress, member_name
 from bot.config.settings import read_settings
@@ -156,8 +156,11 @@ def _run(
             how = f"new, with the {entries} entries of the ledger" if entries else "new"
         _show_group(local, wanted, how)
         show(f"Webhooks  {url_of(listening)}/webhooks")
+        shared = Shared(listening, operator_token(data), pages)
         if own and pages:
-            show(f"Dashboard {own.url or url_of(pages)}")
+            show(
+                f"Dashboard {addresses(own, own.url or url_of(pages), key_for(own, shared.token))}"
+            )
         show(f"Logs      {logs_in(data)}/NAME.log")
         if running := [name for name in wanted.names or local.names() if name in profiles]:
             show(f"Runners   {', '.join(running)}: see {logs_in(data)}/runners/NAME.log")
@@ -166,7 +169,6 @@ def _run(
             show(github.advice())
         show("Ctrl-C stops all members.\n")
         stack.callback(address_in(data).unlink, missing_ok=True)
-        shared = Shared(listening, operator_token(data), pages)
         if wanted.pbft:
             runner.run(PbftSupervisor(environment, shared, wanted.names).run(profiles))
         else:

@@ -5,23 +5,21 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
+from bot.dashboard.actions import decided
 from bot.dashboard.cache import Cache
 from bot.dashboard.page import Data, Forbidden, Page, Parts, Request, Viewer
 from bot.dashboard.translation import message
-from bot.errors import Outage, UserMistake
+from bot.errors import UserMistake
 from bot.features.suggestions.search import Search
 from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.orchestrator.say.audience import other_end
 from bot.orchestrator.say.item_terms import age_order
 from bot.record.link import Link
 from bot.state.visibility import may_link
-from bot.system.tasks import wait_for
 from bot.text.words import keys
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 ISSUES = 20
-TIMEOUT = 20.0
-"""Seconds that a form waits for the decision."""
 _RELATIONS = {
     "related": Relation.RELATES,
     "duplicate": Relation.DUPLICATES,
@@ -111,11 +109,7 @@ async def _answer(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
     link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
     inbound = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
-    try:
-        _, refusals = await wait_for(request.parts.calls.decide(inbound), TIMEOUT)
-    except TimeoutError:
-        raise Outage("Your answer is not decided yet. Load the page again later.") from None
-    if refusals:
+    if await decided(request.parts, inbound):
         raise Forbidden(_NO_RIGHT)
 
 

@@ -5,7 +5,7 @@ from typing import ClassVar
 from bot.frozen import replace
 from bot.record.action import Reply
 from bot.record.detail import Detail
-from bot.record.inbound import FeatureInbound
+from bot.record.inbound import Actor, FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.record.message import Message
@@ -46,6 +46,16 @@ class AskCalled(FeatureInbound):
     text: TextId
     notified: tuple[str, ...] = ()
     not_planned: bool = False
+
+
+@kind("answer-submitted")
+class AnswerSubmitted(FeatureInbound):
+    """On the dashboard, ``by`` wrote ``text`` under ``question``."""
+
+    item: IssueId
+    by: Actor
+    question: TextId
+    text: TextId
 
 
 @kind("question-asked")
@@ -93,6 +103,14 @@ class QuestionPosted(Message):
     text: TextId
     notified: tuple[str, ...] = ()
     not_planned: bool = False
+
+
+@kind("answer-posted")
+class AnswerPosted(Message):
+    waits: ClassVar[bool] = True
+
+    login: str
+    text: TextId
 
 
 @kind("finish-posted")

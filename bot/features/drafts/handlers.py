@@ -146,11 +146,13 @@ def _approve(command: Approve, speaker: Speaker, situation: Situation) -> Answer
     found = _meant(command.draft, speaker, situation.known)
     if isinstance(found, MistakeNoted):
         return Answer(found)
+    draft = OPEN.of(situation.known)[found]
+    if speaker.shown not in (None, draft.body):
+        return Answer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=found))
     outcome = verdict(found, speaker.provenance, speaker.at, situation)
     if isinstance(outcome, Message):
         return Answer(outcome)
     facts, ending = outcome
-    draft = OPEN.of(situation.known)[found]
     return Answer(DraftSettled(draft.item, found, ending, draft.purpose), facts)
 
 

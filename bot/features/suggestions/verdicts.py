@@ -1,6 +1,7 @@
 """A person's answer to a suggestion, from the form to the state."""
 
 from bot.frozen import dataclass, replace
+from bot.orchestrator.inputs.command_answer import submitter
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
@@ -62,13 +63,12 @@ def judge(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, SuggestionAnswered):
         return NOTHING
     item, link, by = inbound.item, inbound.link, inbound.by
-    right = situation.right(by.id, item.repo)
+    provenance = submitter(by, item.repo, situation)
     if not may_link(situation.known, item, other_end(link, item)):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    if not right.covers(Permission.TRIAGE):
+    if not provenance.right.covers(Permission.TRIAGE):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
         return Decision((OperatorAnswered((refused,)),))
-    provenance = Provenance(by.id, by.login, right)
     judged = SuggestionJudged(link, inbound.accepted, provenance)
     declared = (LinkDeclared(link, None, provenance, situation.now),) if inbound.accepted else ()
     return Decision((judged, *declared, OperatorAnswered(())))

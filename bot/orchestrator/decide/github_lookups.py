@@ -14,6 +14,7 @@ from bot.github.objects import ItemRead
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs import name_lookup, upstream
+from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.inputs.incoming_text import is_imported, item_of, place_of, spoken_in
 from bot.orchestrator.inputs.needs import NEEDS, Awaited
 from bot.orchestrator.inputs.situation import ReadText
@@ -21,6 +22,7 @@ from bot.orchestrator.inputs.state_keys import keys_read
 from bot.orchestrator.rules import command_table
 from bot.record.inbound import (
     Actor,
+    CommandSubmitted,
     CommentWritten,
     Inbound,
     ItemSnapshot,
@@ -105,6 +107,11 @@ class Questions:
         if isinstance(inbound, OperatorSpoke):
             meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
             self._hear(meant, None, None)
+        if isinstance(inbound, CommandSubmitted):
+            meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
+            self._hear(meant, inbound.item, inbound.by)
+            self._actors[inbound.by] = None
+        self._actors.pop(KEY_HOLDER, None)  # GitHub has no such account
         if self._same_second() and not _follows_known(inbound, state):
             self._refs[self._own_ref()] = FOREVER
         if isinstance(inbound, LookDue) and self._where is not None and inbound.item in state.items:

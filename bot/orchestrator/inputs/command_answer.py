@@ -10,7 +10,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact
-from bot.record.inbound import RepositorySnapshot
+from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Link, Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
@@ -23,13 +23,16 @@ from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId, UserId
 
 OPERATOR = UserId(0)
 """The person at the terminal of ecos's own machine: no GitHub account, and every right."""
+KEY_HOLDER = Actor(OPERATOR, "operator")
+"""The same person on the dashboard, with the key that the terminal printed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Speaker:
     """Who gives a command, with what right, when, in which text, and where.
 
-    ``origin`` and ``repository`` are absent on the terminal, where everything may be named.
+    ``origin`` and ``repository`` are absent on the terminal, where everything may be named. ``shown``: as in
+    ``CommandSubmitted``.
     """
 
     provenance: Provenance
@@ -37,6 +40,7 @@ class Speaker:
     text: TextId
     origin: Origin | None = None
     repository: RepositorySnapshot | None = None
+    shown: TextId | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +80,12 @@ class CommandHandler(Generic[AnyCommand]):
     )
     in_order: bool = False
     awaits: Callable[[AnyCommand], Iterable[Mention]] = lambda _: ()
+
+
+def submitter(by: Actor, repo: RepoId, situation: Situation) -> Provenance:
+    """Who sent a form of the dashboard, with their right in ``repo``."""
+    right = Permission.ADMIN if by == KEY_HOLDER else situation.right(by.id, repo)
+    return Provenance(by.id, by.login, right)
 
 
 def right_in(repo: RepoId, speaker: Speaker, situation: Situation) -> Permission:

@@ -1,4 +1,4 @@
-"""Answers the commands in a comment, a new body or on the terminal, each once and all of a text in one reply."""
+"""Answers the commands of a comment, a new body, a form or the terminal, each once and all of a text in one reply."""
 
 from collections.abc import Iterator, Sequence
 
@@ -6,7 +6,7 @@ from bot.commands import command as syntax
 from bot.commands.catalogue import row_of
 from bot.commands.parser import Placed, parse_line
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
-from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker
+from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker, submitter
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.incoming_text import source_of
 from bot.orchestrator.inputs.quoted_input import TYPED, noted
@@ -15,7 +15,13 @@ from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.rules.command_table import answer, in_order
 from bot.record.action import Action, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
-from bot.record.inbound import CommentDeleted, Inbound, OperatorSpoke, RepositorySnapshot
+from bot.record.inbound import (
+    CommandSubmitted,
+    CommentDeleted,
+    Inbound,
+    OperatorSpoke,
+    RepositorySnapshot,
+)
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import silent_until
@@ -26,6 +32,8 @@ def command(inbound: Inbound, situation: Situation) -> Decision:
     """Answer the commands of each new text, or the one of the terminal."""
     if isinstance(inbound, OperatorSpoke):
         return _terminal(inbound, situation)
+    if isinstance(inbound, CommandSubmitted):
+        return _submitted(inbound, situation)
     if isinstance(inbound, CommentDeleted):
         return _corrected(Origin(inbound.item.id, inbound.comment), (), situation)
     source = source_of(inbound)
@@ -119,18 +127,31 @@ def _terminal(inbound: OperatorSpoke, situation: Situation) -> Decision:
     return Decision((*answered.facts, OperatorAnswered(_messages((answered,)))))
 
 
+def _submitted(inbound: CommandSubmitted, situation: Situation) -> Decision:
+    """The dashboard shows the answer, so the thread gets no reply."""
+    item, state = inbound.item, situation.known
+    if item not in state.items:
+        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+    by, where = submitter(inbound.by, item.repo, situation), state.repositories[item.repo].snapshot
+    speaker = Speaker(by, situation.now, TYPED, Origin(item), where, inbound.shown)
+    meant = parse_line(inbound.words, name_lookup.grammar_of(state, situation.observed.app, None))
+    answered = _answer(meant, speaker, situation)
+    return Decision((*answered.facts, OperatorAnswered(_messages((answered,)))))
+
+
 def _answers(new: Sequence[Placed], speaker: Speaker, situation: Situation) -> Iterator[Answer]:
     latest = situation
     for placed in new:
         if in_order(placed.command):
-            yield (answered := _answer(placed, speaker, latest))
+            yield (answered := _answer(placed.command, speaker, latest))
             latest = latest.after(answered.facts)
         else:
-            yield _answer(placed, speaker, situation)
+            yield _answer(placed.command, speaker, situation)
 
 
-def _answer(placed: Placed, speaker: Speaker, situation: Situation) -> Answer:
-    meant = placed.command
+def _answer(
+    meant: syntax.Command | syntax.Mistake, speaker: Speaker, situation: Situation
+) -> Answer:
     if isinstance(meant, syntax.Mistake):
         return Answer(noted(meant, speaker.text))
     row = row_of(meant)

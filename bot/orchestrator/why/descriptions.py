@@ -23,7 +23,7 @@ from bot.record.fact import (
     RepositoryObserved,
     RepositoryRemoved,
 )
-from bot.record.inbound import FeatureInbound, LookDue
+from bot.record.inbound import CommandSubmitted, FeatureInbound, LookDue
 from bot.record.link import (
     LinkDeclared,
     LinkDeclined,
@@ -94,6 +94,12 @@ SENTENCES = Registry[LogDescription[Any]](
         RepositoryRemoved,
         lambda fact, say: (
             f"{say.repository(fact.repo)} is {'out of reach' if fact.returns else 'gone'}"
+        ),
+    ),
+    LogDescription(
+        CommandSubmitted,
+        lambda form, say: (
+            f"on the dashboard, {form.by.login} chose `{' '.join(form.words)}` for {say.item(form.item)}"
         ),
     ),
     LogDescription(LookDue, lambda due, say: f"ecos asks GitHub about {say.item(due.item)} again"),

@@ -28,6 +28,20 @@ def _older(path: Path) -> Path:
     return path.with_name(f"{path.name}.1")
 
 
+def end_of(path: Path, size: int) -> str:
+    """The last ``size`` bytes of a log, from the start of a line if they have one. Empty if it cannot be read."""
+    data = b""
+    for part in (path, _older(path)):
+        with suppress(OSError), part.open("rb") as file:
+            file.seek(max(0, file.seek(0, os.SEEK_END) - size - 1))
+            data = file.read(size + 1) + data
+        if len(data) > size:
+            data = data[-size - 1 :]
+            data = data.partition(b"\n")[2] or data[1:]
+            break
+    return printable(data.decode(errors="ignore"))
+
+
 class Log:
     """Each method may raise OSError."""
 

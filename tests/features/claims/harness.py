@@ -123,6 +123,7 @@ class AgentHarness(ReplicaHarness):
         self._services, self._runner, self.request = services, services.runner, services.request
         self.feed, self.sessions, self.log_calls = services.feed, services.sessions, services.calls
         self.claims, self.staffing = services.claims, services.staffing
+        self.reports = services.runs.reports
 
     def begin(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
         return self._services.start(self.request(grant_of(who), arguments))

@@ -1,26 +1,40 @@
-"""What webhooks mean for a question: a comment answers it, a deletion or the issue's closing ends it."""
+"""What webhooks mean for a question: a comment answers it, a deletion or the issue's closing ends it.
+
+The dashboard's form answers it too.
+"""
 
 from collections.abc import Iterator
 
 from bot.features.claims.facts import LapsesCleared
-from bot.features.claims.hold_facts import LinesCounted, QuestionAnswered, QuestionSettled
+from bot.features.claims.hold_facts import (
+    AnswerPosted,
+    AnswerSubmitted,
+    LinesCounted,
+    QuestionAnswered,
+    QuestionSettled,
+)
 from bot.frozen import replace
+from bot.orchestrator.inputs.command_answer import submitter
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.reply_limit import replying
 from bot.orchestrator.inputs.situation import Situation, TextRequest
-from bot.record.fact import GONE, Fact
+from bot.record.fact import GONE, Fact, OperatorAnswered
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
 from bot.record.link import Origin
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor, CommentSnapshot
 from bot.state.events import state_of
 from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.holds import QUESTIONS, Answer, Question, last_question
+from bot.state.feature_tables.holds import QUESTIONS, Answer, Question, last_question, open_question
 from bot.state.model import State
 from bot.text.relations import grammar
 from bot.vocabulary import ItemState, Permission
 
 
 def noticed(inbound: Inbound, situation: Situation) -> Decision:
+    if isinstance(inbound, AnswerSubmitted):
+        return _submitted(inbound, situation)
     if not isinstance(inbound, (CommentWritten, CommentDeleted, ItemWritten)):
         return NOTHING
     item, state = inbound.item.id, situation.known
@@ -36,6 +50,19 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
     if last_question(item, state) and state_of(state, item) is not ItemState.OPEN:
         facts.append(QuestionSettled(item))
     return Decision(tuple(facts))
+
+
+def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
+    """Ecos quotes the answer on the issue, where the question is."""
+    item, question = form.item, open_question(form.item, situation.known)
+    if not submitter(form.by, item.repo, situation).right.covers(Permission.TRIAGE):
+        refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
+        return Decision((OperatorAnswered((refused,)),))
+    if question is None or question.not_planned or question.text != form.question:
+        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+    answered = QuestionAnswered(item, Answer(form.by.login, situation.now, text=form.text))
+    posted = replying(item, AnswerPosted(form.by.login, form.text), situation)
+    return Decision((answered, LapsesCleared(item), OperatorAnswered(()))) + posted
 
 
 def _may_answer(written: CommentWritten, state: State) -> bool:
@@ -112,6 +139,8 @@ def _withdrawn(inbound: CommentWritten | CommentDeleted, question: Question) -> 
 
 
 def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
+    if isinstance(inbound, AnswerSubmitted):
+        yield inbound.by
     if isinstance(inbound, CommentWritten) and _may_answer(inbound, state):
         yield from (writer for writer in _writers(inbound) if _is_person(writer, state))
 

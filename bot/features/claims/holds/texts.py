@@ -32,6 +32,12 @@ def _question(message: facts.QuestionPosted, audience: Audience) -> str:
     )
 
 
+def _answer(message: facts.AnswerPosted, audience: Audience) -> str:
+    return TEXTS[audience.language].answer(
+        login=message.login, quote=_quote(message.text, audience)
+    )
+
+
 def _finish(message: facts.FinishPosted, audience: Audience) -> str:
     who, quote = _who(message.by, audience), _quote(message.how, audience)
     return TEXTS[audience.language].finished(who=who, quote=quote)
@@ -55,6 +61,7 @@ def _answered(fact: facts.QuestionAnswered, log: LogText) -> str:
 
 WORDINGS = (
     MessageRenderer(facts.QuestionPosted, _question),
+    MessageRenderer(facts.AnswerPosted, _answer),
     MessageRenderer(facts.FinishPosted, _finish),
     MessageRenderer(facts.CycleRefused, _cycle),
 )
@@ -69,6 +76,12 @@ SENTENCES = (
         facts.StopLifted, lambda fact, log: f"runners may take {log.item(fact.item)} again"
     ),
     LogDescription(facts.AskCalled, _asked),
+    LogDescription(
+        facts.AnswerSubmitted,
+        lambda form, log: (
+            f"on the dashboard, {form.by.login} wrote an answer about {log.item(form.item)}"
+        ),
+    ),
     LogDescription(facts.QuestionAsked, _asked),
     LogDescription(facts.QuestionAnswered, _answered),
     LogDescription(

@@ -10,6 +10,8 @@ from bot.record.clients import Ending
 MOST_SLOTS = 50
 CONTEXT_SIZE = 40_000
 """Characters of context in a prompt."""
+OUTPUT_SIZE = 6_000
+"""Characters from the end of an issue's output that the dashboard shows."""
 
 Name = Annotated[str, Meta(max_length=40)]
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
@@ -18,6 +20,7 @@ Amount = Annotated[float, Meta(ge=0, le=1_000_000)]
 Positive = Annotated[float, Meta(ge=0.001, le=1_000_000)]
 """With 0 for each issue, every ready issue would get a question."""
 Seconds = Annotated[float, Meta(ge=0, le=100_000_000)]
+Output = Annotated[str, Meta(max_length=OUTPUT_SIZE)]
 LimitName = Literal[
     "slots",
     "attempts",
@@ -119,12 +122,16 @@ class Preview(Struct, frozen=True):
 
 
 class Beat(Arguments, frozen=True):
-    """``seconds`` with a live agent and ``dollars`` are the totals of the attempt. ``None``: the cost is not known."""
+    """``seconds`` with a live agent and ``dollars`` are the totals of the attempt. ``None``: the cost is not known.
+
+    ``output``: the end of what the issue's programs wrote. The bot keeps it only in memory.
+    """
 
     profile: Name
     token: int
     seconds: Seconds = 0
     dollars: Amount | None = None
+    output: Output = ""
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):
@@ -149,6 +156,7 @@ class End(Arguments, frozen=True):
     seconds: Seconds = 0
     dollars: Amount | None = None
     pull_request: Annotated[int, Meta(ge=1, le=2**31)] | None = None
+    output: Output = ""
 
 
 class EndResult(Struct, frozen=True):

@@ -14,13 +14,14 @@ from bot.features.drafts.split.verify import Flaw, Problem, item_named, verify
 from bot.features.drafts.stamps import stamp
 from bot.features.drafts.table import OPEN, Draft
 from bot.github import reader
-from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
 from bot.orchestrator.inputs.incoming_text import source_of
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Detail
 from bot.record.draft import Purpose
+from bot.record.inbound import CommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
@@ -167,8 +168,9 @@ async def _writable(
 ) -> tuple[UserId, tuple[RepoId, ...]]:
     """The approver, and those of ``repos`` in which they may write."""
     inbound, source = asked.inbound, source_of(asked.inbound)
-    by = inbound.by if isinstance(inbound, DraftJudged) else source.sender if source else None
-    if by is None:
+    sender = source.sender if source else KEY_HOLDER
+    by = inbound.by if isinstance(inbound, DraftJudged | CommandSubmitted) else sender
+    if by == KEY_HOLDER:
         return OPERATOR, tuple(repos)
     homes = (asked.state.repositories[one] for one in repos)
     calls = {

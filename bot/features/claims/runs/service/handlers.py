@@ -16,6 +16,7 @@ from bot.features.claims.runs.facts import BeatCalled, EndCalled, LimitsCalled
 from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service import listing
 from bot.features.claims.runs.service.pulls import branch_of
+from bot.features.claims.runs.service.reports import Report, Reports
 from bot.features.claims.runs.service.starting import Starter, question_for
 from bot.features.claims.runs.service.units import cost_of, left, settings_of
 from bot.features.claims.tools.arguments import Context
@@ -50,6 +51,7 @@ class RunService:
         self._calls, self._starter = calls, Starter(calls, tools.backlog, tokens)
         self._context = tools.context
         self.folded = self._starter.conflicts.folded
+        self.reports = Reports()
         self._own_pulls = deque[IssueId](maxlen=1_000)
 
     async def enroll(self, caller: Caller, asked: types.Enroll) -> str:
@@ -83,6 +85,7 @@ class RunService:
         if booking := booking_of(profile, token, caller.state):
             call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
             new = rules.reported(call, booking, caller.state, caller.ports.now())
+            self.reports.put(booking.item, Report(token, new.time, new.cost, asked.output))
             if _is_news(booking, new) and not _interruption(caller, booking):
                 await self._calls.decide(call)
             overtaken = await self._overtaken(caller, booking)
@@ -138,6 +141,7 @@ class RunService:
             cost_of(asked.dollars),
             IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
         )
+        self.reports.put(item, Report(call.token, call.time, call.cost, asked.output))
         need = rules.need_after(
             rules.charged(call, booking), booking, caller.state, caller.ports.now()
         )

@@ -1,0 +1,184 @@
+"""What the forms of ``actions.html`` do. Each is decided like its comment command, with the role on GitHub then."""
+
+import re
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.dashboard.page import Data, Forbidden, NotFound, Parts, Request, Viewer, iso
+from bot.dashboard.translation import message
+from bot.errors import Outage, UserMistake
+from bot.features.claims.hold_facts import AnswerSubmitted
+from bot.features.claims.runs.facts import LimitsCalled
+from bot.features.drafts.handlers import JUDGING
+from bot.features.drafts.table import OPEN
+from bot.orchestrator.say.replies import reply
+from bot.record.inbound import CommandSubmitted, FeatureInbound
+from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.policy import Agent
+from bot.record.text import Text
+from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
+from bot.state.feature_tables.attempts import Need, need_of
+from bot.state.feature_tables.holds import open_question
+from bot.system.tasks import wait_for
+from bot.vocabulary import DraftId, IssueId, Permission, TextId
+
+TIMEOUT = 20.0
+"""Seconds that a form waits for the decision."""
+LONGEST_ANSWER = 4_000
+_CHANGED = message(
+    "This has changed since you loaded the page. Go back, reload, and read it again."
+)
+_NO_RIGHT = message(
+    "Your role on GitHub does not allow this. A draft needs write rights in its repository, all else triage rights."
+)
+_OUTDATED = (MistakeKind.NO_SUCH_ITEM, MistakeKind.NO_SUCH_DRAFT, MistakeKind.DRAFT_EDITED_SINCE)
+_MARKUP = re.compile(r"\[((?:\\.|[^\]\\])*)\]\(https?://[^)\s]*\)|<!-- -->")
+
+
+def target(viewer: Viewer, item: IssueId) -> str:
+    """How forms and paths name ``item``."""
+    return f"{viewer.audience.state.repositories[item.repo].snapshot.name}/{item.number}"
+
+
+async def question(viewer: Viewer, item: IssueId) -> Data | None:
+    """The open question of ``item``, for the macro ``answer``."""
+    if (asked := open_question(item, viewer.audience.state)) is None:
+        return None
+    may = await viewer.may(Permission.TRIAGE, item.repo)
+    return {
+        "item": viewer.item(item),
+        "target": target(viewer, item),
+        "by": str(asked.by),
+        "text": viewer.audience.words(asked.text) or "",
+        "at": iso(asked.at),
+        "not_planned": asked.not_planned,
+        "version": asked.text if may else None,
+        "longest": LONGEST_ANSWER,
+    }
+
+
+def sees_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
+    """A profile's use and pauses tell of each repository in which it may work."""
+    return repositories_of(agent, parts.state) <= viewer.sees
+
+
+def owns_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
+    """An operator, or the person for whom the agent acts."""
+    owner = user_of(agent, parts.state)
+    return bool(viewer.user and (viewer.operator or (owner and owner.id == viewer.user.id)))
+
+
+async def decided(parts: Parts, inbound: FeatureInbound, *texts: Text) -> Sequence[Message]:
+    """The messages of the decision. Raises Outage."""
+    try:
+        _, messages = await wait_for(parts.calls.decide(inbound, *texts), TIMEOUT)
+    except TimeoutError:
+        raise Outage("a form is not decided yet") from None
+    return messages
+
+
+async def _submit(viewer: Viewer, request: Request, inbound: FeatureInbound, *texts: Text) -> None:
+    """Raises UserMistake if the decision refuses it."""
+    refusals = tuple(one for one in await decided(request.parts, inbound, *texts) if one.failed)
+    kinds = {one.kind for one in refusals if isinstance(one, MistakeNoted)}
+    if MistakeKind.NOT_PERMITTED in kinds:
+        raise Forbidden(_NO_RIGHT)
+    if kinds.intersection(_OUTDATED):
+        raise UserMistake(_CHANGED)
+    if refusals:
+        where = viewer.audience.state.repositories[inbound.item.repo].snapshot
+        text = reply(refusals, replace(viewer.audience, where=where))
+        raise UserMistake(re.sub(r"\\(\W)", r"\1", _MARKUP.sub(r"\1", text)))
+
+
+async def _item(
+    viewer: Viewer, request: Request, needed: Permission = Permission.TRIAGE
+) -> IssueId:
+    """The form's item. Who lacks the role adds nothing to the log."""
+    names = request.form.get("item", "").split("/")
+    if len(names) != 3:
+        raise NotFound
+    item = viewer.find(*names)
+    if not (await viewer.role(item.repo)).covers(needed):
+        raise Forbidden(_NO_RIGHT)
+    return item
+
+
+async def _stop(viewer: Viewer, request: Request) -> None:
+    assert viewer.user is not None
+    item = await _item(viewer, request)
+    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("stop",)))
+
+
+async def _release(viewer: Viewer, request: Request) -> None:
+    """Only ends a wait for a person: on an old page it must not take the issue from an agent."""
+    assert viewer.user is not None
+    item, state = await _item(viewer, request), request.parts.state
+    if need_of(item, state) is not Need.STOPPED and not open_question(item, state):
+        raise UserMistake(_CHANGED)
+    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("release",)))
+
+
+async def _answer(viewer: Viewer, request: Request) -> None:
+    assert viewer.user is not None
+    item, version = await _item(viewer, request), request.form.get("version")
+    words = request.form.get("text", "").replace("\r\n", "\n").strip()
+    if not 0 < len(words) <= LONGEST_ANSWER:
+        raise UserMistake(message("An answer needs 1 to 4,000 characters. Go back and change it."))
+    asked = open_question(item, request.parts.state)
+    if asked is None or asked.text != version:
+        raise UserMistake(_CHANGED)
+    text = request.parts.calls.text(words, item)
+    await _submit(viewer, request, AnswerSubmitted(item, viewer.user, asked.text, text.id), text)
+
+
+async def _judge(verb: str, viewer: Viewer, request: Request) -> str:
+    """The draft's page is gone afterwards, so it leads to the first page."""
+    assert viewer.user is not None
+    item = await _item(viewer, request, JUDGING)
+    name, shown = DraftId(request.form.get("draft", "")), TextId(request.form.get("version", ""))
+    draft = OPEN.of(viewer.audience.state).get(name)
+    if draft is None or (draft.item, draft.body) != (item, shown):
+        raise UserMistake(_CHANGED)
+    await _submit(viewer, request, CommandSubmitted(item, viewer.user, (verb, name), shown))
+    return "/"
+
+
+async def _pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
+    """Who may write wherever a profile works can pause it. To resume spends money, which is for its owner."""
+    parts = request.parts
+    agent = agent_named(request.form.get("profile", ""), parts.state)
+    if agent is None or not sees_profile(viewer, agent, parts):
+        raise NotFound
+    if not owns_profile(viewer, agent, parts) and not (
+        paused and await _writes(viewer, agent, parts)
+    ):
+        raise Forbidden(
+            message(
+                "To pause a profile, you need write rights in all its repositories. "
+                "Only its user or an operator resumes it."
+            )
+        )
+    await decided(parts, LimitsCalled(agent.name, (), (), paused, by_agent=False))
+
+
+async def _writes(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
+    homes = (parts.state.repositories[repo] for repo in repositories_of(agent, parts.state))
+    served = [home.snapshot.id for home in homes if home.installation is not None]
+    for repo in served:
+        if not (await viewer.role(repo)).covers(Permission.WRITE):
+            return False
+    return bool(served)
+
+
+ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | None]]] = {
+    "/actions/stop": _stop,
+    "/actions/release": _release,
+    "/actions/answer": _answer,
+    "/actions/approve": partial(_judge, "approve"),
+    "/actions/reject": partial(_judge, "reject"),
+    "/actions/pause": partial(_pause, paused=True),
+    "/actions/resume": partial(_pause, paused=False),
+}
+"""Each returns the page to show next; ``None``: the one that had the form."""

@@ -1,0 +1,73 @@
+"""One open draft, to read and approve. The page is not live, so its text is the version that its form names."""
+
+import re
+from collections.abc import Sequence
+from functools import cache
+from html import escape
+
+from markdown_it import MarkdownIt
+from markdown_it.token import Token
+
+from bot.dashboard.actions import target
+from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
+from bot.dashboard.threads import in_thread
+from bot.dashboard.translation import message
+from bot.features.drafts.handlers import JUDGING
+from bot.features.drafts.quoting import is_outdated
+from bot.features.drafts.table import OPEN
+from bot.vocabulary import DraftId
+
+_LAYOUT = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
+"""The HTML that ecos puts into drafts. All other HTML is shown as text."""
+
+
+async def _draft(viewer: Viewer, request: Request) -> Data:
+    """``text`` is for those who may approve it and see all that it cites."""
+    audience, name = viewer.audience, DraftId(request.path["draft"])
+    draft = OPEN.of(audience.state).get(name)
+    if draft is None or draft.body is None:
+        raise NotFound(message("This draft is not open, or you may not see it."))
+    shown = (
+        await viewer.may(JUDGING, draft.item.repo)
+        and all(audience.readable(one.item) for one in (*draft.cites, *draft.stands))
+        and not is_outdated(draft, audience.state, audience.words)
+    )
+    item, text = viewer.item(draft.item), audience.words(draft.body) if shown else None
+    return {
+        "draft": name,
+        "item": item,
+        "target": target(viewer, draft.item),
+        "purpose": draft.purpose.value,
+        "asked": iso(draft.at),
+        "url": f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
+        "text": text,
+        "html": await in_thread(as_html, text, audience.pages) if text else None,
+        "version": draft.body if text else None,
+    }
+
+
+def as_html(text: str, pages: str) -> str:
+    """Markdown without images or raw HTML. Only addresses under ``pages`` become links; others stay as written."""
+    parser = _parser(pages)
+    tokens = parser.parse(text)
+    for token in tokens:
+        token.attrs.pop("style", None)  # a column's alignment
+        if token.type.startswith("heading_"):
+            token.tag = "h2" if token.tag < "h4" else "h3"
+    return str(parser.renderer.render(tokens, parser.options, {}))
+
+
+@cache
+def _parser(pages: str) -> MarkdownIt:
+    parser = MarkdownIt("js-default", {"html": True}).disable(["html_block", "image", "reference"])
+    hosts = f"{pages}/", "https://redirect.github.com/"
+    parser.validateLink = lambda url: url.startswith(hosts)  # type: ignore[method-assign]
+    parser.add_render_rule("html_inline", _raw_html)
+    return parser
+
+
+def _raw_html(_: object, tokens: Sequence[Token], at: int, *__: object) -> str:
+    return "" if _LAYOUT.fullmatch(tokens[at].content) else escape(tokens[at].content)
+
+
+PAGES = (Page("/drafts/{draft}", message("Draft"), "draft.html", _draft, live=False),)

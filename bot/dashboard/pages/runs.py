@@ -1,0 +1,202 @@
+"""The runs of ``ecos run``, its profiles, and one run with its attempts and output.
+
+Cost and output are for those who may write in the issue's repository. An open dashboard shows no output.
+"""
+
+from collections.abc import Iterable
+
+from bot.dashboard.actions import owns_profile, question, sees_profile, target
+from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
+from bot.dashboard.paging import paged
+from bot.dashboard.translation import message
+from bot.features.claims.runs.comment.feature import TEXTS
+from bot.features.claims.runs.limits import bookings, budget_of
+from bot.frozen import replace
+from bot.record.policy import Agent
+from bot.state.feature_tables.agents import agent_named
+from bot.state.feature_tables.attempts import (
+    ACCOUNTS,
+    AGENT_RUNS,
+    DOLLAR,
+    Attempt,
+    Need,
+    Run,
+    Use,
+    booking_of,
+    need_of,
+    used_today,
+)
+from bot.state.feature_tables.holds import open_question
+from bot.vocabulary import IssueId, Permission
+from bot.work.status import is_workable
+
+MOST_RUNNING = 100
+
+
+async def running(viewer: Viewer, parts: Parts) -> list[Data]:
+    """The agents at work, the oldest first, for the macro ``runs``."""
+    return await _rows(viewer, parts, _at_work(viewer, parts)[:MOST_RUNNING])
+
+
+def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:
+    state, booked = viewer.audience.state, sorted(bookings(parts.state), key=lambda one: one.token)
+    return [
+        one.item for one in booked if one.item in AGENT_RUNS.of(state) and one.item in state.items
+    ]
+
+
+async def _rows(viewer: Viewer, parts: Parts, items: Iterable[IssueId]) -> list[Data]:
+    return [await _row(viewer, parts, item) for item in items]
+
+
+async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
+    state, triage = viewer.audience.state, await viewer.may(Permission.TRIAGE, item.repo)
+    run, need = AGENT_RUNS.of(state)[item], need_of(item, state)
+    last = _current(run.attempts[-1], item, parts) if run.attempts else None
+    at_work, workable = last is not None and last.ending is None, is_workable(item, state)
+    total = run.total + Use(time=last.time, cost=last.cost or 0) if last and at_work else run.total
+    how = "stopping" if at_work else "stopped"
+    if need is not Need.STOPPED or not workable:
+        how = "running" if at_work else "asking" if open_question(item, state) else "ended"
+    return {
+        "item": viewer.item(item),
+        "target": target(viewer, item),
+        "url": f"/runs/{target(viewer, item)}",
+        "state": how,
+        "status": viewer.audience.work.status(item).value,
+        "result": _result(viewer, last) if last else "",
+        "profile": last.profile if last else "",
+        "attempts": last.number if last else 0,
+        "seconds": total.time // 1000,
+        "dollars": total.cost / DOLLAR if await _sees_cost(viewer, item) else None,
+        "pull_request": _pull(viewer, run),
+        "may_stop": triage and workable and how == "running",
+        "may_release": triage and how == "stopped",
+    }
+
+
+async def _sees_cost(viewer: Viewer, item: IssueId) -> bool:
+    return viewer.operator or await viewer.may(Permission.WRITE, item.repo)
+
+
+def _current(attempt: Attempt, item: IssueId, parts: Parts) -> Attempt:
+    """With the time and cost so far, if it runs. The log has only some of the runner's reports."""
+    if attempt.ending or not (booking := booking_of(attempt.profile, attempt.token, parts.state)):
+        return attempt
+    report = parts.reports.get(item)
+    if report and report.token == attempt.token and report.time >= booking.time:
+        return replace(attempt, time=report.time, cost=report.cost)
+    return replace(attempt, time=booking.time, cost=booking.cost)
+
+
+def _result(viewer: Viewer, attempt: Attempt) -> str:
+    """In the words of the run's comment."""
+    texts = TEXTS[viewer.audience.state.policy.language]
+    return str(texts.result(ending=attempt.ending or "", turn=bool(attempt.repairs)))
+
+
+def _pull(viewer: Viewer, run: Run) -> Data | None:
+    return viewer.item(run.pull) if run.pull and viewer.audience.readable(run.pull) else None
+
+
+async def _runs(viewer: Viewer, request: Request) -> Data:
+    state, parts = viewer.audience.state, request.parts
+    at_work, runs = _at_work(viewer, parts), dict(AGENT_RUNS.of(state).items())
+
+    def newest(item: IssueId) -> tuple[int, IssueId]:
+        run = runs[item]
+        return -(run.attempts[-1].began if run.attempts else run.began), item
+
+    others = sorted((item for item in runs.keys() - {*at_work} if item in state.items), key=newest)
+    held = {
+        item
+        for item in others
+        if (runs[item].need is Need.STOPPED or open_question(item, state))
+        and is_workable(item, state)
+    }
+    lists = {
+        "running": at_work,
+        "waiting": [item for item in others if item in held],
+        "ended": [item for item in others if item not in held],
+    }
+    data = {}
+    for name, items in lists.items():
+        page = paged(request, name, items, lambda item: {"id": item})
+        data[name] = page | {
+            "rows": await _rows(viewer, parts, (one["id"] for one in page["rows"]))
+        }
+    return {**data, "profiles": await _profiles(viewer, parts, [*at_work, *others][:1])}
+
+
+async def _profiles(viewer: Viewer, parts: Parts, sample: list[IssueId]) -> list[Data]:
+    """To ask GitHub about each repository of a profile takes many calls, so that waits until somebody pauses it."""
+    writes = any([await viewer.may(Permission.WRITE, item.repo) for item in sample])
+    agents = filter(
+        None, (agent_named(name, parts.state) for name in sorted(ACCOUNTS.of(parts.state)))
+    )
+    return [
+        _profile(viewer, parts, agent)
+        for agent in agents
+        if sees_profile(viewer, agent, parts)
+        if writes or viewer.operator or owns_profile(viewer, agent, parts)
+    ]
+
+
+def _profile(viewer: Viewer, parts: Parts, agent: Agent) -> Data:
+    """``today`` is for operators and the profile's user."""
+    budget, owns = (
+        budget_of(agent.name, parts.state, parts.now()),
+        owns_profile(viewer, agent, parts),
+    )
+    account, pause = budget.account, budget.pause
+    use = sum((one.use for one in account.running), used_today(account, budget.now))
+    most = budget.limits.get("daily_dollars")
+    today = {
+        "seconds": use.time // 1000,
+        "dollars": use.cost / DOLLAR,
+        "most_dollars": None if most is None else most / DOLLAR,
+    }
+    return {
+        "name": agent.name,
+        "running": len(account.running),
+        "paused": str(pause.cause or "paused") if pause else None,
+        "paused_until": iso(pause.until) if pause else None,
+        "today": today if owns or viewer.operator else None,
+        "may_pause": viewer.user is not None and pause is None,
+        "may_resume": owns and pause is not None and pause == account.pause,
+    }
+
+
+async def _run(viewer: Viewer, request: Request) -> Data:
+    parts, item = request.parts, viewer.find(**request.path)
+    if (run := AGENT_RUNS.of(viewer.audience.state).get(item)) is None:
+        raise NotFound(message("No runner has worked on this issue."))
+    writes, report = await viewer.may(Permission.WRITE, item.repo), parts.reports.get(item)
+    attempts = [_current(one, item, parts) for one in reversed(run.attempts)]
+    with_cost = await _sees_cost(viewer, item)
+    return {
+        "run": await _row(viewer, parts, item),
+        "question": await question(viewer, item),
+        "attempts": [_attempt(viewer, one, with_cost=with_cost) for one in attempts],
+        "output": (report.output if report else "") if writes else None,
+    }
+
+
+def _attempt(viewer: Viewer, attempt: Attempt, *, with_cost: bool) -> Data:
+    return {
+        "number": attempt.number,
+        "repair": bool(attempt.repairs),
+        "profile": attempt.profile,
+        "began": iso(attempt.began),
+        "seconds": attempt.time // 1000,
+        "dollars": attempt.cost / DOLLAR if with_cost and attempt.cost is not None else None,
+        "estimated": with_cost and attempt.estimated,
+        "ending": attempt.ending.value if attempt.ending else None,
+        "result": _result(viewer, attempt),
+    }
+
+
+PAGES = (
+    Page("/runs", message("Runs"), "runs.html", _runs, menu=10),
+    Page("/runs/{owner}/{repo}/{number:int}", message("Run"), "run.html", _run),
+)
