@@ -1,5 +1,8 @@
 """Fetches pages through the real application, without sockets: ``Visitor(harness, "anna").json("/")``."""
 
+import re
+from dataclasses import replace
+from html import unescape
 from typing import Any
 
 import httpx
@@ -71,3 +74,19 @@ class Visitor:
         path, mark, query = path.partition("?")
         twin = f"{'/index' if path == '/' else path}.json{mark}{query}"
         return self.get(twin).raise_for_status().json()
+
+
+def with_key(harness: AgentHarness) -> Visitor:
+    """At a dashboard without sign-in, after the address that the terminal printed."""
+    settings = replace(SETTINGS, client_id="", open=Open.NO, key="printed")
+    visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    visitor.get("/?key=printed")
+    visitor.csrf = re.findall('name="csrf" value="(.*?)"', visitor.html("/runs"))[0]
+    return visitor
+
+
+def form_in(page: str, action: str) -> dict[str, str]:
+    """The hidden fields of the first form for ``action``, without its token."""
+    form = re.findall(f'action="{action}">(.*?)</form>', page, re.DOTALL)[0]
+    fields = re.findall('type="hidden" name="(.*?)" value="(.*?)"', form)
+    return {name: unescape(value) for name, value in fields if name != "csrf"}

@@ -1,18 +1,22 @@
 """A harness in which every page has something to show, and the addresses of all pages, from their registry."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 from urllib.parse import quote
 
 from starlette.routing import compile_path
 
 from bot.dashboard.page import Page
 from bot.dashboard.web import all_pages
+from bot.features.claims.runs import arguments as runs
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.teams.offers import OFFERS
 from bot.features.claims.tools import arguments as tools
+from bot.features.drafts.table import OPEN
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
-from tests.features.claims.harness import AgentHarness
+from bot.record.clients import Ending
+from tests.features.claims.harness import AgentHarness, grant_of
 from tests.replica.harness import place
 
 PLAN, CHORE, OTHER, PULL = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
@@ -41,6 +45,32 @@ def fill(harness: AgentHarness, text: str) -> str:
     harness.staff(AssignTasks(apply=True))
     assert OFFERS.of(harness.state)
     return session
+
+
+def fill_runs(harness: AgentHarness, text: str) -> list[Values]:
+    """One run waits for an answer, and one is under way. Returns the examples of their pages, and of the drafts'."""
+    examples: list[Values] = [{"draft": name} for name in OPEN.of(harness.state)]
+    harness.call("terminal", runs.Enroll("coder"))
+    for slot in (1, 2):
+        plan = harness.open("anna", "WAZAA", "For runners")
+        item = harness.open("anna", "WAZAA", text, f"Part of {plan}")
+        harness.settle()
+        token = start(harness, "terminal", text, slot=slot, plan=plan)
+        assert token
+        if slot == 1:
+            harness.call("coder/laptop-1", tools.Ask(item, text))
+            harness.call("terminal", runs.End("coder", token, Ending.ASKED, 9, 0.5, output=text))
+        examples.append(of_item(item))
+    return examples
+
+
+def start(harness: AgentHarness, who: str, output: str, **more: Any) -> int | None:
+    """The token of a new attempt, if one starts. The terminal acts as ``coder``."""
+    asked = runs.Next("coder", "laptop", limits=runs.Limits(slots=9), lasting=86_400, **more)
+    if (job := harness.run(harness.request(grant_of(who), asked)).job) is None:
+        return None
+    harness.call(who, runs.Beat("coder", job.token, 5, 0.25, output))
+    return int(job.token)
 
 
 def of_item(item: str) -> Values:

@@ -41,8 +41,10 @@ from tests.properties.all_pages import (
     WAZAA,
     Values,
     fill,
+    fill_runs,
     of_item,
     paths,
+    start,
     twin,
 )
 from tests.properties.test_rights_of_agents import RELATIONS, Broken, private, role
@@ -91,6 +93,7 @@ class World:
         self.examples: list[Values] = [{"session": own}, {"session": other}]
         self.examples += map(of_item, (PLAN, case.hidden, f"Crypt#{self.hidden.number}"))
         self.examples.append({"cause": [*harness.history.read()][-1].entry.key})
+        self.examples += fill_runs(harness, "A title")
         self.times: list[int] = []
         self.restart()
         self.round(early=True)
@@ -120,6 +123,8 @@ class World:
         harness.settle()
         if self.busy:
             self.hide(acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Part of {PLAN}"))
+            with suppress(UserMistake):
+                start(harness, "insider", SECRET, slot=len(self.times) + 1)
         for _ in range(0 if early else self.busy):
             self.hide(self.secret.choice(self.choices()))
         harness.wait(end - 3 * MINUTE - harness.now)

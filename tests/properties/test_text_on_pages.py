@@ -14,6 +14,7 @@ from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.session import NoteKind, SessionId
 from bot.state.feature_tables.claims import CLAIMS, Holder
+from bot.vocabulary import Language
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -22,6 +23,7 @@ from tests.properties.all_pages import (
     PLAN,
     Values,
     fill,
+    fill_runs,
     of_item,
     paths,
     twin,
@@ -48,7 +50,9 @@ class Markup(HTMLParser):
         if MARK in tag or tag == "style" or (tag == "script" and "src" not in dict(attrs)):
             raise Injected(self.get_starttag_text())
         for name, value in attrs:
-            foreign = not str(value).startswith(("/", "#", "?", "https://github.com/"))
+            foreign = not str(value).startswith(
+                ("/", "#", "?", "https://github.com/", "https://redirect.github.com/")
+            )
             if MARK in name or name == "style" or name.startswith(("on", "hx-on")):
                 raise Injected(self.get_starttag_text())
             if foreign and name.endswith(("href", "src", "action")):
@@ -61,6 +65,7 @@ class Markup(HTMLParser):
 def written(text: str) -> tuple[Visitor, list[Values]]:
     harness = AgentHarness()
     session = SessionId(fill(harness, "".join(filter(str.isprintable, text))))
+    of_runs = fill_runs(harness, "".join(filter(str.isprintable, text)))
 
     async def write() -> None:
         doc: Doc[Text] = Doc({"pad": Text(text)}, client_id=7)
@@ -83,7 +88,12 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
     anna = Visitor(harness, "anna")
     edit = next(one for one in anna.json("/deliveries")["deliveries"] if "anna: " in one["what"])
     examples: list[Values] = [of_item(PLAN), {"session": session}, {"cause": edit["cause"]}]
-    return anna, [*examples, *({**one, min(one): text} for one in examples)]
+    return anna, [
+        *examples,
+        *of_runs,
+        {"draft": text},
+        *({**one, min(one): text} for one in examples),
+    ]
 
 
 def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
@@ -115,12 +125,16 @@ def test_hostile_text_stays_text(text: str) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("template", ["graph.svg", "session.html", "delivery.html", "agents.html"])
+@pytest.mark.parametrize(
+    "template",
+    ["graph.svg", "session.html", "delivery.html", "agents.html", "run.html", "draft.html"],
+)
 def test_a_template_that_does_not_escape_is_found(
     template: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    careless = render.TEMPLATES.overlay(autoescape=lambda name: name != template, cache_size=99)
-    monkeypatch.setattr(render, "TEMPLATES", careless)
+    usual = render.templates(Language.ENGLISH)
+    careless = usual.overlay(autoescape=lambda name: name != template, cache_size=99)
+    monkeypatch.setattr(render, "templates", lambda _: careless)
 
     with pytest.raises(Injected):
         check(*written(HOSTILE[0]), HOSTILE[0])

@@ -1,0 +1,104 @@
+"""A draft is approved on the dashboard in the version that its page showed."""
+
+import pytest
+
+from bot.dashboard.pages.drafts import as_html
+from bot.features.drafts.table import OPEN
+from bot.lab.sandbox import acts
+from bot.record.inbound import CommandSubmitted
+from bot.vocabulary import Permission, TextId
+from tests.dashboard.visitor import Visitor, form_in, with_key
+from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.drafts.split.test_split import HERE, PLAN, WAZAA, World
+from tests.features.drafts.test_lines import Plan
+
+APPROVE = "/actions/approve"
+long = pytest.mark.long
+
+
+class Site(World, AgentHarness):
+    def page(self) -> str:
+        (name,) = OPEN.of(self.state)
+        return f"/drafts/{name}"
+
+
+def split() -> Site:
+    site = Site()
+    site.rewrite("anna", HERE, PLAN)
+    site.tell("/ecos split")
+    site.settle()
+    return site
+
+
+@long
+@pytest.mark.parametrize("by_key", [False, True])
+def test_a_split_is_filed_only_as_it_was_shown(by_key: bool) -> None:
+    site = split()
+    anna, tom = with_key(site) if by_key else Visitor(site, "anna"), Visitor(site, "tom")
+    old = form_in(anna.html(site.page()), APPROVE)
+    assert tom.json(site.page())["text"] is None
+    assert tom.post(APPROVE, **old).status_code == 403
+    site.change(("N3 `Alerts on slow agents`", "N3 `Page on slow agents`"))
+    site.wait(3 * MINUTE)
+    assert "This has changed" in anna.post(APPROVE, **old).text
+    user = Visitor(site, "anna").user
+    assert user is not None
+    overtaken = CommandSubmitted(
+        site.id(HERE), user, ("approve", old["draft"]), TextId(old["version"])
+    )
+    assert site.run(site.log_calls.decide(overtaken))[1][0].failed
+    assert site.filed() == []
+    page = anna.html(site.page())
+    assert "Page on slow agents" in page
+    assert anna.post(APPROVE, **form_in(page, APPROVE)).status_code == 303
+    site.settle()
+    assert [one.title for one in site.filed()][2:] == ["Page on slow agents"]
+
+
+@long
+def test_a_split_needs_write_rights_in_each_of_its_repositories() -> None:
+    site = split()
+    site.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
+    site.change(("WAZAA\nskills:\nneeds:\nlines: 6", "FLUENCE\nskills:\nneeds:\nlines: 6"))
+    site.wait(3 * MINUTE)
+    rita = Visitor(site, "rita")
+    form = form_in(rita.html(site.page()), APPROVE)
+    assert "N3: You may not write in its repository." in rita.post(APPROVE, **form).text
+    assert rita.post("/actions/reject", **form).status_code == 303
+    site.settle()
+    assert (site.filed(), [*OPEN.of(site.state)]) == ([], [])
+
+
+@long
+def test_an_edit_on_github_that_ecos_has_not_heard_of_refuses_the_approval() -> None:
+    site = split()
+    anna, proposal = Visitor(site, "anna"), site.proposal()
+    form = form_in(anna.html(site.page()), APPROVE)
+    site.world.act(
+        acts.EditComment("anna", proposal.id, proposal.body.replace("Alerts", "Mails")), site.now
+    )
+    assert anna.post(APPROVE, **form).status_code == 400
+    assert site.filed() == []
+
+
+def test_the_lines_of_a_plan_are_edited() -> None:
+    plan = Plan(site := Site())
+    site.does(acts.CloseIssue, "anna", plan.first)
+    plan.say("docs --lines")
+    anna = Visitor(site, "anna")
+    page = anna.html(site.page())
+    assert "+- [x] Read files" in page
+    assert "live.js" not in page
+    anna.post(APPROVE, **form_in(page, APPROVE))
+    plan.settle()
+    assert "- [x] Read files" in plan.now
+
+
+def test_a_draft_hides_no_address_and_has_no_markup_of_its_own() -> None:
+    text = "<sub>a</sub> <i x=1>b ![c](https://a.test/c) [d](https://a.test) [e](https://github.com/e)\n\n|f|\n|-:|\n|g|"
+    html = as_html(text, "https://github.com")
+    assert (
+        '<p>a &lt;i x=1&gt;b ![c](https://a.test/c) [d](https://a.test) <a href="https://github.com/e">e</a>'
+        in html
+    )
+    assert "<td>g</td>" in html

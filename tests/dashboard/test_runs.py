@@ -1,0 +1,178 @@
+"""The pages of runs, and their forms. In WAZAA, anna is admin, tom may triage and rita may read."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.config.dashboard import DashboardSettings, Open, addresses, key_for
+from bot.dashboard.web import Dashboard
+from bot.features.claims.hold_facts import AnswerSubmitted
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.tools import arguments as tools
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.record.inbound import CommandSubmitted
+from bot.record.policy import Agent
+from bot.state.feature_tables.holds import open_question
+from bot.vocabulary import Permission, TextId
+from tests.dashboard.visitor import SETTINGS, URL, Visitor, form_in, parts_of, with_key
+from tests.features.claims.harness import AgentHarness
+from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
+from tests.replica.harness import policy
+
+long = pytest.mark.long
+
+
+def test_output_and_cost_are_for_those_who_may_write() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    page, anna = f"/runs/gerivdb/WAZAA/{job.number}", Visitor(harness, "anna")
+    for seconds, output in ((1, "first words"), (3, "later words")):
+        harness.ask(runs.Beat(PROFILE, job.token, seconds, 0.25, output))
+        data = anna.json(page)
+        assert (data["output"], data["run"]["seconds"], data["run"]["dollars"]) == (
+            output,
+            seconds,
+            0.25,
+        )
+    assert "later words" in anna.html(page)
+    for visitor in (Visitor(harness, "tom"), Visitor(harness)):
+        for text in (visitor.html(page), str(visitor.json(page)), visitor.html("/runs")):
+            assert "running" in text
+            assert "words" not in text
+            assert "0.25" not in text
+    everything = Dashboard(replace(SETTINGS, open=Open.EVERYTHING), parts_of(harness), b"key")
+    assert Visitor(harness, None, everything).json(page)["output"] is None
+    harness.end(job, Ending.TESTS_FAILED, output="last words")
+    assert anna.json(page)["output"] == "last words"
+    assert "the tests failed" in anna.html("/runs")
+    assert "words" not in str([one.entry for one in harness.history.read()][-8:])
+
+
+def test_triage_rights_stop_a_run_and_allow_it_again() -> None:
+    harness = RunHarness()
+    job, tom, rita = harness.job(), Visitor(harness, "tom"), Visitor(harness, "rita")
+    form = form_in(tom.html("/runs"), "/actions/stop")
+    assert "/actions/" not in rita.html("/runs")
+    assert rita.post("/actions/stop", **form).status_code == 403
+    assert tom.post("/actions/stop", **form, csrf="").status_code == 403
+    assert tom.post("/actions/release", **form).status_code == 400, "it would end the agent's claim"
+    assert harness.beat(job).stop is None
+    sent = tom.send(
+        "POST",
+        "/actions/stop",
+        data={**form, "csrf": tom.csrf},
+        headers={"referer": f"{URL}/runs?a=1"},
+    )
+    assert sent.headers["location"] == "/runs?a=1"
+    assert harness.beat(job).message == "a person stopped it"
+    harness.end(job, Ending.STOPPED)
+    assert [one["state"] for one in tom.json("/runs")["waiting"]["rows"]] == ["stopped"]
+    assert harness.next().job is None
+    tom.post("/actions/release", **form_in(tom.html("/runs"), "/actions/release"))
+    assert harness.job().attempt == 2
+
+
+@long
+def test_the_decision_asks_github_for_the_role_again() -> None:
+    harness = RunHarness()
+    job, tom = harness.job(), Visitor(harness, "tom")
+    form = form_in(tom.html("/runs"), "/actions/stop")
+    harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.READ))
+    assert tom.post("/actions/stop", **form).status_code == 403
+    assert harness.beat(job).stop is None
+    harness.call("terminal", tools.Claim(CHORE))
+    harness.call("terminal", tools.Ask(CHORE, "Which?"))
+    item, asked = harness.id(CHORE), open_question(harness.id(CHORE), harness.state)
+    anna = Visitor(harness, "anna")
+    assert asked and tom.user and anna.user  # noqa: PT018
+    for late in (
+        AnswerSubmitted(item, tom.user, asked.text, asked.text),
+        AnswerSubmitted(item, anna.user, TextId("another"), asked.text),
+        CommandSubmitted(item, tom.user, ("release",)),
+    ):
+        assert harness.run(harness.log_calls.decide(late))[1][0].failed
+    assert open_question(item, harness.state)
+
+
+def test_an_answer_reaches_the_agent_and_the_issue() -> None:
+    harness = RunHarness()
+    harness.limit(attempts=1)
+    harness.end(job := harness.job(), Ending.NO_CHANGE)
+    tom, page = Visitor(harness, "tom"), f"/runs/gerivdb/WAZAA/{job.number}"
+    form = form_in(tom.html(page), "/actions/answer")
+    for wrong in ({"text": " "}, {"text": "x" * 4_001}, {"text": "No", "version": "old"}):
+        assert tom.post("/actions/answer", **form | wrong).status_code == 400
+    assert Visitor(harness, "rita").post("/actions/answer", **form, text="No").status_code == 403
+    assert tom.post("/actions/answer", **form, text="Use SQLite\r\n/ecos stop").status_code == 303
+    assert tom.post("/actions/answer", **form, text="Twice").status_code == 400
+    harness.settle()
+    assert any(
+        "`tom` answered on the dashboard:\n\n> Use SQLite" in one
+        for one in harness.said(harness.issue)
+    )
+    answer = harness.call("terminal", tools.Context(harness.issue))["questions"][1]
+    assert (answer["by"], answer["text"]) == ("tom", "Use SQLite\n/ecos stop")
+    assert harness.job().attempt == 2
+
+
+@long
+def test_writers_pause_a_profile_and_operators_resume_it() -> None:
+    harness = RunHarness(policy=replace(policy(), agents=(Agent(PROFILE, (WAZAA,)),)))
+    harness.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
+    job, (anna, tom, rita) = (
+        harness.job(),
+        (Visitor(harness, one) for one in ("anna", "tom", "rita")),
+    )
+    assert tom.json("/runs")["profiles"] == []
+    assert tom.post("/actions/pause", profile=PROFILE).status_code == 403
+    assert anna.post("/actions/pause", profile="nobody").status_code == 404
+    rita.post("/actions/pause", **form_in(rita.html("/runs"), "/actions/pause"))
+    assert harness.beat(job).message == "the profile is paused"
+    assert rita.post("/actions/resume", profile=PROFILE).status_code == 403
+    anna.post("/actions/resume", **form_in(anna.html("/runs"), "/actions/resume"))
+    assert harness.beat(job).stop is None
+
+
+@pytest.mark.parametrize("how", [Open.NO, pytest.param(Open.EVERYTHING, marks=long)])
+def test_the_key_makes_the_operator_and_leaves_the_address(how: Open) -> None:
+    harness = RunHarness()
+    job, settings = harness.job(), replace(SETTINGS, client_id="", open=how, key="right")
+    visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    target = f"gerivdb/WAZAA/{job.number}"
+    assert visitor.get("/runs").status_code == (401 if how is Open.NO else 200)
+    for refused in (
+        visitor.get("/?key=wröng"),
+        visitor.get("/?key="),
+        visitor.post("/actions/stop?key=right", item=target),
+    ):
+        assert (refused.status_code, "address with the key" in refused.text) == (401, True)
+    assert visitor.get("/runs?key=right&ended=1").headers["location"] == "/runs?ended=1"
+    assert visitor.post("/actions/stop", item=target).status_code == 403, (
+        "it lacks the form's token"
+    )
+    assert with_key(harness).post("/actions/stop", item=target).status_code == 303
+    assert harness.beat(job).stop is Ending.STOPPED
+
+
+def test_a_key_is_only_for_a_dashboard_without_sign_in_that_nobody_overhears() -> None:
+    alone = DashboardSettings(8040)
+    assert "" != key_for(alone, "token") != key_for(alone, "another")
+    assert key_for(replace(alone, url="https://a.test"), "token")
+    assert not key_for(replace(alone, url="http://a.test"), "token")
+    assert not key_for(replace(alone, client_id="id"), "token")
+    assert addresses(alone, "http://h", "k") == "http://h/?key=k"
+    assert addresses(replace(alone, open=Open.PUBLIC), "http://h", "k").startswith("http://h\n")
+
+
+@long
+def test_a_proposal_to_drop_an_issue_is_not_answered_but_kept() -> None:
+    harness = AgentHarness()
+    harness.call("ada", tools.Claim(CHORE))
+    done = harness.call("ada", tools.Done(CHORE, note="Nobody needs it", not_planned=True))
+    asked, operator = open_question(harness.id(CHORE), harness.state), with_key(harness)
+    assert asked is not None, done
+    form = {"item": "gerivdb/WAZAA/31", "version": asked.text, "text": "Yes"}
+    assert operator.post("/actions/answer", **form).status_code == 400
+    assert operator.post("/actions/release", **form).status_code == 303
+    assert open_question(harness.id(CHORE), harness.state) is None
