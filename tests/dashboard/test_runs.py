@@ -168,10 +168,10 @@ def test_a_key_is_only_for_a_dashboard_without_sign_in_that_nobody_overhears() -
 @long
 def test_a_proposal_to_drop_an_issue_is_not_answered_but_kept() -> None:
     harness = AgentHarness()
-    harness.call("ada", tools.Claim(CHORE))
-    done = harness.call("ada", tools.Done(CHORE, note="Nobody needs it", not_planned=True))
+    token = harness.call("ada", tools.Claim(CHORE))["token"]
+    harness.call("ada", tools.Done(CHORE, token, note="Nobody needs it", not_planned=True))
     asked, operator = open_question(harness.id(CHORE), harness.state), with_key(harness)
-    assert asked is not None, done
+    assert asked is not None
     form = {"item": "gerivdb/WAZAA/31", "version": asked.text, "text": "Yes"}
     assert operator.post("/actions/answer", **form).status_code == 400
     assert operator.post("/actions/release", **form).status_code == 303

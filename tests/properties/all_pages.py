@@ -58,7 +58,7 @@ def fill_runs(harness: AgentHarness, text: str) -> list[Values]:
         token = start(harness, "terminal", text, slot=slot, plan=plan)
         assert token
         if slot == 1:
-            harness.call("coder/laptop-1", tools.Ask(item, text))
+            assert harness.call("coder/laptop-1", tools.Ask(item, text, token))["ok"]
             harness.call("terminal", runs.End("coder", token, Ending.ASKED, 9, 0.5, output=text))
         examples.append(of_item(item))
     return examples
