@@ -1,12 +1,14 @@
-// Signs in, follows links to a page of each kind, and checks it. SHOTS: a folder for pictures of all.
+// Signs in, and runs the steps of one file in browser/. SHOTS: a folder for pictures of each page that is checked.
+// The steps get two pages of an operator: `live` with JavaScript, and `plain` without.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 
-const { chromium } = createRequire(import.meta.url)("playwright-core");
-const [executablePath, baseURL, operator, issue, ...paths] = process.argv.slice(2);
+const require = createRequire(import.meta.url);
+const [name, executablePath, baseURL, operator, issue, ...rest] = process.argv.slice(2);
 const { SHOTS } = process.env;
-const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
+const browser = await require("playwright-core").chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
 const faults = [];
+let checked = 0;
 
 async function open(options) {
   const context = await browser.newContext({ baseURL, ...options });
@@ -39,62 +41,34 @@ async function onIssue(fields) {
   assert(answer.ok, await answer.text());
 }
 
-async function checkLive(page) {
-  await page.goto("/agents");
-  await page.getByRole("status").getByText("Live").waitFor();
-  const sessions = page.locator('main a[href^="/sessions/"]');
-  const before = await sessions.count();
-  await onIssue({ do: "comment", body: "/ecos session --create-distributed" });
-  await sessions.nth(before).waitFor();
+async function checkAccessibility(page) {
+  const { violations } = await page.evaluate(() => axe.run({ resultTypes: ["violations"], preload: false }));
+  for (const one of violations.filter(({ impact }) => ["serious", "critical"].includes(impact))) {
+    faults.push(`${page.url()}: ${one.help}: ${one.nodes[0].html.slice(0, 200)}\n${one.nodes[0].failureSummary}`);
+  }
 }
 
-async function checkInputStays(page, address) {
-  await page.goto(address);
-  const slider = await page.locator("input[type=range]").elementHandle();
-  assert.equal(await slider.getAttribute("aria-valuetext"), "now");
-  await slider.press("Home");
-  const chosen = await slider.getAttribute("aria-valuetext");
-  assert.match(chosen, (await slider.evaluate((one) => one.min === one.max)) ? /^now$/ : /^\d{4}-\d\d-\d\d/);
-  const [value, version] = [await slider.inputValue(), await page.locator("main").getAttribute("data-version")];
-  await page.evaluate(() => document.querySelectorAll("details").forEach((one) => (one.open = true)));
-  await onIssue({ do: "close" });
-  await page.locator(`main:not([data-version="${version}"])`).waitFor();
-  assert.equal(await slider.inputValue(), value);
-  assert.equal(await page.locator("#chosen").textContent(), chosen);
-  assert(await slider.evaluate((one) => one === document.activeElement), "the focus is lost");
-  assert(await page.locator("details[open] > #table").count(), "what was opened is closed");
-}
-
-async function checkSignalStays(page, address) {
-  await page.goto(address);
-  const signals = page.locator(".signals > li");
-  assert((await signals.count()) > 1, "the master issue has several signals");
-  const text = await signals.nth(1).locator("summary").textContent();
-  await signals.nth(1).locator("summary").press("Enter");
-  await onIssue({ do: "comment", body: await signals.first().locator("code").textContent() });
-  await page.locator("#silences").waitFor();
-  assert.deepEqual(await signals.locator("[open] > summary:focus").allTextContents(), [text]);
-}
-
-async function crawl(page, first) {
-  const found = new Map([["/", "/"]]);
-  for (const address of found.values()) {
-    await page.goto(address);
-    const links = await page.locator('a[href^="/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));
-    links.sort((one, other) => other.endsWith(first) - one.endsWith(first));
-    for (const path of paths.filter((one) => !found.has(one))) {
-      const link = links.find((one) => new RegExp(`^${path.replace(/{.*?}/g, (name) => (name.includes(":int") ? "\\d+" : "[^/]+"))}$`).test(one.split("?")[0]));
-      if (link) found.set(path, link);
+// Layout and axe-core, on a phone and a laptop, dark and light. The page needs JavaScript.
+async function check(page) {
+  await page.evaluate(require("axe-core").source);
+  checked++;
+  for (const [width, audited] of [[375, "dark"], [1280, "light"]]) {
+    await page.setViewportSize({ width, height: 800 });
+    for (const colorScheme of ["dark", "light"]) {
+      await page.emulateMedia({ colorScheme });
+      const [wide, colour] = await page.evaluate(() => [document.documentElement.scrollWidth, getComputedStyle(document.body).color]);
+      if (wide > width) faults.push(`${page.url()}: ${wide} px wide at ${width}`);
+      assert.equal(colour.match(/\d+/)[0] > 128, colorScheme === "dark");
+      if (colorScheme === audited) await checkAccessibility(page);
+      if (SHOTS) await page.screenshot({ path: `${SHOTS}/${name}-${checked}-${width}-${colorScheme}.png`, caret: "initial" });
     }
   }
-  assert.deepEqual([...found.keys()].sort(), paths.toSorted(), "no link leads to some pages");
-  return [...found.values()];
 }
 
 // Tab reaches each control in the order of the document, and shows where it is.
 async function checkKeyboard(page) {
   const controls = await page.evaluateHandle(() =>
-    [...document.querySelectorAll('a[href], button, input, select, summary, [tabindex="0"]')].filter((one) => one.checkVisibility()));
+    [...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]')].filter((one) => one.checkVisibility()));
   for (let left = await controls.evaluate((all) => all.length); left > 0; left--) {
     let missed = "same";
     for (let parts = 0; missed === "same" && parts < 10; parts++) { // a date has several
@@ -109,37 +83,11 @@ async function checkKeyboard(page) {
   }
 }
 
-async function checkLayout(page, name) {
-  for (const width of [375, 1280]) {
-    await page.setViewportSize({ width, height: 800 });
-    for (const colorScheme of ["dark", "light"]) {
-      await page.emulateMedia({ colorScheme });
-      const [wide, colour] = await page.evaluate(() => [document.documentElement.scrollWidth, getComputedStyle(document.body).color]);
-      if (wide > width) faults.push(`${page.url()}: ${wide} px wide at ${width}`);
-      assert.equal(colour.match(/\d+/)[0] > 128, colorScheme === "dark");
-      if (SHOTS) await page.screenshot({ path: `${SHOTS}/${name}-${width}-${colorScheme}.png`, caret: "initial" });
-    }
-  }
-}
-
 try {
+  const steps = await import(`./browser/${name}.mjs`);
   const [live, plain] = [await signedIn(), await signedIn({ javaScriptEnabled: false })];
-  await checkLive(live);
-  const ending = new URL(issue).pathname.replace("/issues", "");
-  const addresses = await crawl(plain, ending);
-  const master = addresses.find((one) => one.endsWith(ending));
-  for (const [nth, address] of addresses.entries()) {
-    console.log(address);
-    for (const page of [live, plain]) assert.equal((await page.goto(address)).status(), 200, address);
-    if (address.endsWith(".svg")) continue;
-    await checkLayout(live, nth);
-    await checkKeyboard(plain);
-  }
-  await checkSignalStays(live, master);
-  await checkInputStays(live, master);
-  await plain.goto("/");
-  await press(plain, "Sign out");
-  await press(plain, "Sign in");
+  const master = `/masters${new URL(issue).pathname.replace("/issues", "")}`;
+  await steps.default({ live, plain, press, onIssue, check, checkKeyboard, master, rest });
 } finally {
   await browser.close();
   faults.forEach((one) => console.error(one));

@@ -1,5 +1,6 @@
-"""The demo in Chromium. The checks are in showcase.mjs and browser.mjs."""
+"""The demo in Chromium. The checks are in showcase.mjs and browser/."""
 
+import asyncio
 import os
 import shutil
 import subprocess
@@ -8,10 +9,14 @@ from pathlib import Path
 import pytest
 
 from bot.dashboard.web import all_pages
+from bot.lab.demo.run import Variant
+from bot.lab.runs.lab import USER, run_lab
+from bot.lab.runs.scripts import Step
 from tests.end_to_end.demo.test_showcase import showing
 
 HERE = Path(__file__).parent
 MODULES = HERE.parents[1] / ".clients/browser/node_modules"
+ON_THE_DEMO = sorted({one.stem for one in HERE.glob("browser/*.mjs")} - {"runs"})
 
 pytestmark = pytest.mark.long
 
@@ -36,12 +41,44 @@ def test_each_address_of_the_demo_opens_on_what_it_shows(chromium: str) -> None:
         assert browse("showcase.mjs", chromium, *shown.addresses) == 0
 
 
-def test_every_page_in_a_browser(chromium: str) -> None:
+@pytest.mark.parametrize("steps", ON_THE_DEMO)
+def test_on_the_demo(chromium: str, steps: str) -> None:
     with showing() as shown:
         plan, *_, dashboard = shown.addresses
         shown.wait()
         issue = str(
             shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None)
         )
-        paths = [page.path for page in all_pages()]
-        assert browse("browser.mjs", chromium, dashboard, "gerivdb", issue, *paths) == 0
+        paths = [page.path for page in all_pages() if not page.path.startswith("/runs/")]
+        assert browse("browser.mjs", steps, chromium, dashboard, "gerivdb", issue, *paths) == 0
+
+
+def test_actions_with_real_runs(chromium: str, tmp_path: Path) -> None:
+    async def play() -> None:
+        async with run_lab(tmp_path, variant=Variant(dashboard=True)) as lab:
+            plan = lab.open("api", "Gift cards", "- [ ] Sell cards\n- [ ] Redeem cards")
+            issues = [
+                lab.open("web", title, f"Part of {plan}")
+                for title in ("Show a card", "Write the terms")
+            ]
+            lab.scripts.set(issues[0], *[Step(seconds=600)] * 3)
+            lab.scripts.set(issues[1], Step(write={}, ask="How long is a card valid?"), Step())
+            await lab.stage.rest()
+            dashboard, issue = (
+                str(lab.stage.run.dashboard),
+                f"{lab.stage.box.url}/shop/api/issues/1",
+            )
+            pages = [f"/runs/{one.replace('#', '/')}" for one in issues]
+            arguments = "runs", chromium, dashboard, USER, issue, *pages
+            async with lab.runner(plan, "--slots", "2") as runner:
+                assert await asyncio.to_thread(browse, "browser.mjs", *arguments) == 0
+                await lab.until(
+                    lambda: (
+                        "Redeem cards"
+                        in (one.title for one in lab.stage.world.store.issues.values())
+                    ),
+                    runner,
+                )
+            assert "Three years." in lab.scripts.starts(issues[1])[1].prompt
+
+    asyncio.run(play())

@@ -1,0 +1,40 @@
+// Follows links to a page of each kind, and checks it.
+import assert from "node:assert/strict";
+
+async function checkLive(page, onIssue) {
+  await page.goto("/agents");
+  await page.getByRole("status").getByText("Live").waitFor();
+  const sessions = page.locator('main a[href^="/sessions/"]');
+  const before = await sessions.count();
+  await onIssue({ do: "comment", body: "/ecos session --create-distributed" });
+  await sessions.nth(before).waitFor();
+}
+
+async function crawl(page, paths, first) {
+  const found = new Map([["/", "/"]]);
+  for (const address of found.values()) {
+    await page.goto(address);
+    const links = await page.locator('a[href^="/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));
+    links.sort((one, other) => other.endsWith(first) - one.endsWith(first));
+    for (const path of paths.filter((one) => !found.has(one))) {
+      const link = links.find((one) => new RegExp(`^${path.replace(/{.*?}/g, (name) => (name.includes(":int") ? "\\d+" : "[^/]+"))}$`).test(one.split("?")[0]));
+      if (link) found.set(path, link);
+    }
+  }
+  assert.deepEqual([...found.keys()].sort(), paths.toSorted(), "no link leads to some pages");
+  return [...found.values()];
+}
+
+export default async function ({ live, plain, press, onIssue, check, checkKeyboard, master, rest: paths }) {
+  await checkLive(live, onIssue);
+  for (const address of await crawl(plain, paths, master)) {
+    console.log(address);
+    for (const page of [live, plain]) assert.equal((await page.goto(address)).status(), 200, address);
+    if (address.endsWith(".svg")) continue;
+    await check(live);
+    await checkKeyboard(plain);
+  }
+  await plain.goto("/");
+  await press(plain, "Sign out");
+  await press(plain, "Sign in");
+}
