@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from bot.lab.sandbox.markup import render
 from bot.lab.sandbox.mermaid import draw
 from bot.lab.sandbox.mermaid.grammar import MOST_NODES, Edge, parse
-from bot.lab.sandbox.mermaid.layers import crossings, layered
+from bot.lab.sandbox.mermaid.layers import layered
 
 GRAPH = """graph LR
   %% what WAZAA#29 is linked to
@@ -224,7 +224,8 @@ def test_every_edge_runs_from_row_to_row(pairs: list[tuple[int, int]]) -> None:
 def test_edges_that_need_not_cross_do_not() -> None:
     twisted = [(0, 5), (1, 4), (2, 3), (3, 8), (4, 7), (5, 6)]
     layers = layered(9, twisted)
-    assert crossings(layers.rows, layers.steps()) == 0
+    at = {place: number for row in layers.rows for number, place in enumerate(row)}
+    assert all(at[a] == at[b] for a, b in twisted)
 
 
 def test_the_same_text_is_the_same_picture() -> None:
