@@ -97,7 +97,7 @@ def test_a_graph_shows_what_is_linked_now_and_what_was_not_then(
 ) -> None:
     before = datetime.fromtimestamp((linking.observed.at - 1) / 1000, UTC).isoformat()
 
-    assert '-->|"depends on"|' in ecos("graph", "FLUENCE#20").out
+    assert '-->|"is needed by"|' in ecos("graph", "FLUENCE#20").out
     assert "nothing to draw" in ecos("graph", "WAZAA#29", "--at", before).out
     assert ecos("graph", "NOBODY#1").code == 1
 

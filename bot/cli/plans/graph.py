@@ -10,7 +10,7 @@ from bot.cli.output.formatting import read_time, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.mermaid import draw
-from bot.orchestrator.say import mermaid, replies, wording
+from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.message import GraphShown
 from bot.state.views import ref_of
@@ -76,7 +76,7 @@ def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
 def _picture(item: IssueId, found: Opened) -> str:
     """An SVG document. Raises UserMistake if there is nothing to draw."""
     audience = found.audience()
-    block = mermaid.graph(item, mermaid.neighbourhood(item, audience), audience, wording.verb)
+    block = mermaid.graph(item, mermaid.neighbourhood(item, audience), audience)
     drawn = draw(block.removeprefix("```mermaid\n").removesuffix("\n```"))
     if drawn is None:
         raise UserMistake(

@@ -1,16 +1,18 @@
 """The neighbourhood of an item as a Mermaid flowchart, which GitHub draws inside a comment.
 
+An arrow leads from an item to what needs it, as on the dashboard.
 Pure and bounded. Titles are untrusted: nothing in them may become a node, an edge or a directive.
 https://mermaid.js.org/syntax/flowchart.html
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 
 from bot.orchestrator.say.audience import Audience, other_end
+from bot.orchestrator.say.wording import TEXTS
 from bot.record.link import Link
 from bot.text.plain import shortened
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, Relation
 from bot.work.status import Status
 
 STEPS = 2
@@ -22,6 +24,8 @@ TITLE = 40
 JOINERS = "\u200c\u200d"
 """Invisible, but parts of Persian words and of emoji."""
 
+_BACKWARDS = (Relation.DEPENDS_ON, Relation.COORDINATES, Relation.USES, Relation.INTEGRATES)
+"""Relations whose source needs their target."""
 _CLASSES = """\
   classDef open fill:#dafbe1,stroke:#1a7f37,color:#1f2328
   classDef done fill:#ddd6fe,stroke:#8250df,color:#1f2328
@@ -41,21 +45,16 @@ def neighbourhood(item: IssueId, audience: Audience) -> list[IssueId]:
     return list(found)[1:]
 
 
-def graph(
-    item: IssueId, near: Sequence[IssueId], audience: Audience, says: Callable[[Link], str]
-) -> str:
+def graph(item: IssueId, near: Sequence[IssueId], audience: Audience) -> str:
     """A Mermaid block with ``item``, ``near`` and the links among them; ``""`` without neighbours."""
     nodes = [item, *near[: NODES - 1]]
-    return drawing(nodes, edges(nodes, audience), audience, says) if near else ""
+    return drawing(nodes, edges(nodes, audience), audience, verbs=True) if near else ""
 
 
 def drawing(
-    nodes: Sequence[IssueId],
-    links: Iterable[Link],
-    audience: Audience,
-    says: Callable[[Link], str] = lambda _: "",
+    nodes: Sequence[IssueId], links: Iterable[Link], audience: Audience, *, verbs: bool = False
 ) -> str:
-    """A Mermaid block with ``nodes`` and those ``links`` that join two of them, each with what it ``says``."""
+    """A Mermaid block with ``nodes`` and those ``links`` that join two of them."""
     names = {one: f"n{nth}" for nth, one in enumerate(nodes)}
     inside = (link for link in links if link.source in names and link.target in names)
     lines = ["flowchart LR"]
@@ -63,8 +62,11 @@ def drawing(
         f'  {names[one]}["{_label(one, audience)}"]:::{_class(one, audience)}' for one in nodes
     ]
     for link in islice(inside, EDGES):
-        label = f'|"{words}"|' if (words := says(link)) else ""
-        lines.append(f"  {names[link.source]} -->{label} {names[link.target]}")
+        inward = link.relation in _BACKWARDS
+        start, end = (link.target, link.source) if inward else (link.source, link.target)
+        verb = TEXTS[audience.language].verb(relation=link.relation.value, inward=inward)
+        label = f'|"{verb}"|' if verbs else ""
+        lines.append(f"  {names[start]} -->{label} {names[end]}")
     dropped = [_DROPPED] if Status.DROPPED in map(audience.work.status, nodes) else []
     return "\n".join(("```mermaid", *lines, _CLASSES, *dropped, "```"))
 

@@ -6,7 +6,6 @@ nothing that the readers of a thread may not read: no name, no number, no gap.
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields, is_dataclass, replace
-from functools import partial
 from typing import Any
 
 from bot.commands.catalogue import catalogue, row_named
@@ -28,7 +27,6 @@ from bot.orchestrator.say.wording import (
     minute,
     native_name,
     phrase,
-    verb,
 )
 from bot.record.comment import comment_of
 from bot.record.inbound import RepositorySnapshot
@@ -240,7 +238,7 @@ def _graph(message: GraphShown, audience: Audience) -> str:
     near = mermaid.neighbourhood(item, audience)
     if not near:
         return f"{say.nothing_to_draw(name=audience.name(item))} {say.unlinked()}"
-    drawing = mermaid.graph(item, near, audience, partial(verb, language=audience.language))
+    drawing = mermaid.graph(item, near, audience)
     left_out = len(near) + 1 - mermaid.NODES
     return f"{drawing}\n\n{say.left_out(count=left_out)}" if left_out > 0 else drawing
 

@@ -7,18 +7,13 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.text.relations import canonical_word
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import FOREVER, Instant, IssueId, Language
+from bot.vocabulary import FOREVER, Instant, IssueId
 
 TEXTS = Texts(__file__)
 ROWS = 50
 """Rows of a list in a reply, at most."""
 SHARE = 20_000
 """Code points of a list in a reply, at most."""
-
-
-def verb(link: Link, language: Language = Language.ENGLISH) -> str:
-    """The relation of ``link`` as a verb, from its source to its target."""
-    return TEXTS[language].verb(relation=link.relation.value)
 
 
 def phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:

@@ -43,7 +43,7 @@ def test_mermaid_draws_every_title_as_words(tmp_path: Path) -> None:
         play.link(play.item(number, title), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
     near = mermaid.neighbourhood(PLAN, audience)
-    block = mermaid.graph(PLAN, near, audience, lambda _: "is part of")
+    block = mermaid.graph(PLAN, near, audience)
     source = json.dumps(block.removeprefix("```mermaid\n").removesuffix("\n```"))
     page = tmp_path / "page.html"
     page.write_text(PAGE.format(library=LIBRARY.as_uri(), source=source.replace("<", r"\u003c")))

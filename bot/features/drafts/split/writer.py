@@ -160,7 +160,7 @@ class _Writer:
         for item in (item for one in issues for item in one.waits_for):
             name = str(audience.short(item))
             labels[name] = f"{name} {audience.title_words(item) or ''}"
-        yield mermaid.sketch(labels, [(one.key, need) for one in written for need in one.needs])
+        yield mermaid.sketch(labels, [(need, one.key) for one in written for need in one.needs])
         yield comment.how_to_edit(self._say, audience.language)
         yield from (self._block(one, issues, doubts) for one in issues)
 
