@@ -154,6 +154,13 @@ class Graph:
                 }
         return found
 
+    def with_needs(self) -> set[IssueId]:
+        """The items that may have :meth:`needs`. It reads all links."""
+        found = {one.source for one in self.state.links if one.relation is Relation.DEPENDS_ON}
+        for known in self._entries.values():
+            found.update(item for entry in known.entries if entry.requires for item in entry.items)
+        return {one for one in found if self.sees(one.repo)}
+
     def needed_by(self, item: IssueId) -> Collection[IssueId]:
         near = self.near(item)
         listed = (self._list(plan).required_by.get(item, ()) for plan in near.named_by)

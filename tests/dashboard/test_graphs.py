@@ -1,4 +1,4 @@
-"""Any graph can be drawn."""
+"""Any graph can be drawn, and that of a plan has the items with a dependency."""
 
 import re
 from itertools import combinations
@@ -8,7 +8,12 @@ import pytest
 
 from bot.dashboard.graphs.drawing import EDGES, NODES
 from bot.dashboard.graphs.layout import HEIGHT, WIDTH, lay_out
+from bot.lab.sandbox import acts
 from tests.conftest import LONG
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import AgentHarness
+
+PAGE = "/masters/gerivdb/WAZAA/29"
 
 
 def corners(path: str) -> list[tuple[int, int]]:
@@ -48,3 +53,44 @@ def test_nodes_are_apart_and_edges_join_them_without_crossing_one(cycles: bool) 
             ]
             assert touched == [a, b]
             assert cycles or start[0] < end[0]
+
+
+def arrows(harness: AgentHarness, query: str = "") -> set[tuple[int, str, int, bool]]:
+    graph = Visitor(harness).json(PAGE + query)["graph"]
+    at = [one["item"]["number"] for one in graph["nodes"]]
+    return {
+        (at[one["from"]], one["kind"], at[one["to"]], one["critical"]) for one in graph["edges"]
+    }
+
+
+def test_a_plan_draws_its_dependencies_and_lists_the_rest() -> None:
+    harness = AgentHarness()
+    for body in ("Part of #29", "Part of #29\n\nDepends on #31", "Part of #29\n\nDepends on #33"):
+        harness.open("anna", "WAZAA", "Work", body)
+        harness.settle()
+    harness.open("anna", "WAZAA", "A part", "Part of #31")
+    harness.settle()
+    assert arrows(harness) == {
+        (35, "part", 31, True),
+        (31, "waits", 33, True),
+        (33, "waits", 34, True),
+    }
+    assert "n1 --> n0" in "".join(harness.shown("WAZAA#29")), "the roll-up names what waits first"
+
+    for item in ("WAZAA#35", "WAZAA#31"):
+        harness.does(acts.CloseIssue, "anna", item)
+    assert arrows(harness) == {(31, "met", 33, False), (33, "waits", 34, True)}
+    others = Visitor(harness).json(PAGE)["graph"]["others"]["rows"]
+    assert [one["item"]["name"] for one in others] == ["WAZAA#32"]
+
+
+@pytest.mark.long
+def test_a_large_graph_says_what_it_leaves_out() -> None:
+    harness, last = AgentHarness(), "WAZAA#31"
+    for nth in range(70):
+        last = harness.open("anna", "WAZAA", f"Step {nth}", f"Part of #29\n\nDepends on {last}")
+        harness.settle()
+    graph = Visitor(harness).json(PAGE)["graph"]
+
+    assert (len(graph["nodes"]), graph["left_out"], graph["critical_path"]) == (60, 11, 71)
+    assert graph["nodes"][0]["item"]["name"] == "WAZAA#31"

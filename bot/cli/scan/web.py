@@ -12,7 +12,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import show
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
-from bot.dashboard.pages import agents, home, masters, search
+from bot.dashboard.pages import agents, ecosystem, home, masters, search
 from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
@@ -48,6 +48,7 @@ async def serve(found: Opened, port: int, path: str) -> None:
     dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
     dashboard.pages = (
         *home.PAGES,
+        *ecosystem.PAGES,
         *masters.PAGES,
         *search.PAGES,
         replace(agents.PAGES[0], menu=None),  # a plan links to it

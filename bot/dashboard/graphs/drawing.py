@@ -1,20 +1,21 @@
 """What all graphs share: how many nodes and edges are drawn, their places, and the texts that fit into a node."""
 
 import re
-from collections.abc import Callable, Hashable, Mapping
+from collections.abc import Callable, Mapping
 from itertools import accumulate
 from typing import TypeVar
 from unicodedata import east_asian_width
 
 from bot.dashboard.graphs.layout import HEIGHT, WIDTH, lay_out
 from bot.dashboard.page import Data
+from bot.vocabulary import IssueId, RepoId
 
 NODES, EDGES = 60, 120
 NAME, TITLE = 23, 33
 """Narrow characters that fit into the two lines of a node."""
 _NOT_XML = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
-Node = TypeVar("Node", bound=Hashable)
+Node = TypeVar("Node", bound=IssueId | RepoId)
 Edges = dict[tuple[Node, Node], Data]
 """Each edge with its fields. ``kind``: "waits", "met" once it is done, or "part" from a part to its whole."""
 
