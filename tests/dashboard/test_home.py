@@ -13,8 +13,9 @@ from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.draft import Purpose
 from bot.vocabulary import Language
-from tests.dashboard.visitor import Visitor
+from tests.dashboard.visitor import Visitor, form_in
 from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.properties.all_pages import fill_runs
 from tests.replica.harness import place, policy
 
 PLAN = "WAZAA#29"
@@ -47,6 +48,7 @@ def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
     assert names(page["reviews"]["rows"]) == ["WAZAA#30", "WAZAA#32"]
     assert names(page["drafts"]["rows"]) == [PLAN]
     assert names(page["dropped"]["rows"]) == ["WAZAA#33"]
+    assert f'"/drafts/{page["drafts"]["rows"][0]["draft"]}"' in Visitor(harness, "anna").html("/")
     assert "Tabs or &lt;spaces&gt;?" in html
     assert "WAZAA#33 attend WAZAA#34" in html
     assert "WAZAA#33 waits for WAZAA#34" in page["dropped"]["rows"][0]["text"]
@@ -58,6 +60,25 @@ def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (names(page["reviews"]["rows"]), page["reviews"]["total"]) == (["WAZAA#30"], 2)
 
 
+def test_agents_at_work_and_an_answer() -> None:
+    harness = AgentHarness()
+    harness.call("ada", tools.Claim("WAZAA#31"))
+    harness.says("anna", "FLUENCE#20", "/ecos claim")
+    fill_runs(harness, "Which port?")
+    anna, guest = Visitor(harness, "anna"), Visitor(harness)
+
+    page = guest.json("/")
+    assert (len(page["running"]), names(page["claims"]["rows"])) == (1, ["WAZAA#31"])
+    assert "$0.25" in anna.html("/")
+    assert "$0.25" not in guest.html("/")
+    assert "Answer on GitHub" in guest.html("/")
+
+    form = form_in(anna.html("/"), "/actions/answer")
+    assert anna.post("/actions/answer", text="8040", **form).status_code == 303
+    assert anna.json("/")["questions"] == {"rows": [], "total": 0}
+
+
+@pytest.mark.long
 def test_a_plan_in_which_nothing_can_start_comes_first() -> None:
     harness = AgentHarness()
     plan = harness.open("anna", "WAZAA", "Second plan")

@@ -1,4 +1,4 @@
-"""``ecos scan --web``: the dashboard's pages of master issues, for the data folder of a scan, on loopback."""
+"""``ecos scan --web``: the dashboard's pages that need no running bot, for the data folder of a scan, on loopback."""
 
 import asyncio
 import secrets
@@ -12,7 +12,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import show
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
-from bot.dashboard.pages import agents, ecosystem, home, masters, search
+from bot.dashboard.pages import agents, ecosystem, home, masters, related, runs, search
 from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
@@ -51,7 +51,8 @@ async def serve(found: Opened, port: int, path: str) -> None:
         *ecosystem.PAGES,
         *masters.PAGES,
         *search.PAGES,
-        replace(agents.PAGES[0], menu=None),  # a plan links to it
+        *related.PAGES,
+        *(replace(one, menu=None) for one in (agents.PAGES[0], *runs.PAGES)),  # others link to them
     )
     server = Server(dashboard)
     with listen(LOOPBACK, port, PORT) as listening:

@@ -35,18 +35,19 @@ async def _agents(viewer: Viewer, request: Request) -> Data:
             sorted({*held, *offered, *idle}),
             lambda name: {"name": name, "claims": held[name], "offers": offered[name]},
         ),
-        "claims": paged(request, "claims", claims, lambda pair: _claim(viewer, *pair)),
+        "claims": paged(request, "claims", claims, lambda pair: claim_row(viewer, *pair)),
         "offers": paged(request, "offers", offers, lambda pair: _offer(viewer, *pair)),
         "sessions": paged(request, "sessions", sessions, lambda pair: _head(viewer, *pair)),
     }
 
 
-def _claim(viewer: Viewer, item: IssueId, claim: Claim) -> Data:
+def claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> Data:
     pull = claim.pull if claim.pull and viewer.audience.readable(claim.pull) else None
     return {
         "item": viewer.item(item),
         "holder": str(claim.holder),
         "status": claim.stage.value,
+        "work_status": viewer.audience.work.status(item).value,
         "pull_request": viewer.item(pull) if pull else None,
         "last_seen": iso(claim.seen),
         "until": iso(claim.until),

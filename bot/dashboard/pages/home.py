@@ -4,8 +4,11 @@ import heapq
 from collections.abc import Sequence
 from enum import StrEnum
 
+from bot.dashboard.actions import question
 from bot.dashboard.cache import Cache
 from bot.dashboard.page import Data, Page, Request, Viewer, iso
+from bot.dashboard.pages.agents import claim_row
+from bot.dashboard.pages.runs import running
 from bot.dashboard.plan import Plan
 from bot.dashboard.signals import drafts, signal_row
 from bot.dashboard.translation import message
@@ -15,8 +18,10 @@ from bot.features.checks.plan_order import Step, order_of
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
-from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import causes, failures, is_agents, repair_of
+from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import IssueId
 from bot.work.status import Status
@@ -40,8 +45,15 @@ class Risk(StrEnum):
 
 
 async def overview(viewer: Viewer, request: Request) -> Data:
+    """Questions and runs depend on the viewer's rights, so they are not cached."""
     data = await request.parts.kept(Cache).get("overview", viewer, _overview)
-    return data | {"today": day(request.parts.now())}
+    asked = data["questions"]
+    rows = [one for item in asked["rows"] if (one := await question(viewer, item))]
+    return data | {
+        "questions": _listed(rows, asked["total"] - len(asked["rows"]) + len(rows)),
+        "running": await running(viewer, request.parts),
+        "today": day(request.parts.now()),
+    }
 
 
 def _overview(viewer: Viewer) -> Data:
@@ -58,31 +70,34 @@ def _overview(viewer: Viewer) -> Data:
     rows = [_plan(one, found) | {"drafts": len(proposed.get(one.master, ()))} for one in plans]
     return {
         "attention": [signal_row(one.signal, viewer, one.more) for one in brief(found)],
-        "questions": _listed([_question(one, viewer) for one in asked[:LISTED]], len(asked)),
+        "questions": _listed([one.item for one in asked[:LISTED]], len(asked)),
         "reviews": _reviews(viewer, planned),
-        "drafts": _listed(waiting[:LISTED], len(waiting)),
+        "drafts": _listed([one | {"text": None} for one in waiting[:LISTED]], len(waiting)),
         "dropped": _listed([signal_row(one, viewer) for one in dropped[:LISTED]], len(dropped)),
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
+        "claims": _claims(viewer),
         "masters": sorted(rows, key=_danger),
     }
 
 
-def _listed(rows: list[Data], total: int) -> Data:
+def _listed(rows: Sequence[object], total: int) -> Data:
     return {"rows": rows, "total": total}
 
 
-def _question(signal: Signal, viewer: Viewer) -> Data:
-    question = open_question(signal.item, viewer.audience.state)
-    assert question is not None
-    item = viewer.item(signal.item)
-    return {
-        "item": item,
-        "by": str(question.by),
-        "since": iso(question.at),
-        "text": viewer.audience.words(question.text) or "",
-        "not_planned": question.not_planned,
-        "url": item["url"] + (f"#issuecomment-{question.comment}" if question.comment else ""),
-    }
+def _claims(viewer: Viewer) -> Data:
+    """What agents work on without ``ecos run``, the oldest first."""
+    state = viewer.audience.state
+    held = sorted(
+        (claim.began, item, claim)
+        for item, claim in CLAIMS.of(state).items()
+        if claim.holder.agent and claim.until and not _is_run(item, state)
+    )
+    return _listed([claim_row(viewer, item, claim) for _, item, claim in held[:LISTED]], len(held))
+
+
+def _is_run(item: IssueId, state: State) -> bool:
+    run = AGENT_RUNS.of(state).get(item)
+    return bool(run and run.attempts and run.attempts[-1].ending is None)
 
 
 def _reviews(viewer: Viewer, planned: set[IssueId]) -> Data:
