@@ -123,7 +123,11 @@ class Plan:
         work, model = self._own.intersection(self.picture.open), self.audience.work
         work.update([pull for one in work for pull in model.near(one).closed_by])
         pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
-        pulls.sort(key=lambda one: (not failing(state, one), not model.blockers(one), one))
+
+        def waits(pull: IssueId) -> bool:
+            return any(model.holds_up(pull, one) for one, _ in model.to_merge(pull))
+
+        pulls.sort(key=lambda one: (not failing(state, one), not waits(one), one))
         return {"rows": [*map(self._check, pulls[:ROWS])], "more": len(pulls[ROWS:])}
 
     def _check(self, pull: IssueId) -> Data:
@@ -133,6 +137,7 @@ class Plan:
         return {
             "item": self.viewer.item(pull),
             "free": found.free,
+            "fine": found.free and not failing(state, pull),
             "waits_for": some([one.item for one in found.open], self.viewer, most=2),
             "dependencies": report([found], "", level, self.audience).title,
             "level": level.value,

@@ -23,12 +23,14 @@ from tests.features.claims.harness import AgentHarness
 from tests.features.rollup import test_rollup
 from tests.replica.harness import place, policy
 
+ADDRESS = "https://github.com/gerivdb/WAZAA/pull/30"
+
 
 @pytest.fixture(scope="module")
 def visitor() -> Visitor:
     """FLUENCE#20 has three parts. WAZAA#31 waits for an item outside the plan."""
     harness = AgentHarness(policy=policy(language="fr"))
-    harness.rewrite("anna", PLAN, TASKS)
+    harness.rewrite("anna", PLAN, f"{TASKS}\n- [x] Ask, see {ADDRESS}#issuecomment-5")
     for title in ("Old idea", "Cable", "Socket"):
         harness.open("anna", "FLUENCE", title, "Part of #20")
     harness.act(acts.CloseIssue("anna", place("FLUENCE#21").repo, 21, completed=False))
@@ -62,11 +64,12 @@ def test_the_tree_has_open_work_first_and_progress_for_each_parent(visitor: Visi
         "  FLUENCE#21: dropped",
         "Announce it: None",
         "Think: done",
+        "Ask, see WAZAA#30: done",
     ]
     assert found["rows"][1]["progress"] == {"done": 0, "total": 2}
     assert [*map(name, found["outside"]["rows"])] == ["ECOYSTEM#236"]
     html = visitor.html(PAGE)
-    for words in ("non prévue", "@anna", "Pas encore de date", "Terminé : 1 sur 4"):
+    for words in ("non prévue", "@anna", "Pas encore de date", "Terminé : 2 sur 5"):
         assert words in html
     assert len(ids := re.findall(r' id="(.*?)"', html)) == len({*ids})
 
@@ -87,7 +90,7 @@ def test_filters_keep_the_parents_of_a_match_and_stay_in_the_tabs(visitor: Visit
     assert not found["outside"]["rows"]
     assert columns(visitor, "&worker=anna") == {"in progress": ["FLUENCE#23"]}
     assert columns(visitor, "&q=ANNOUNCE") == {None: ["Announce it"]}
-    assert columns(visitor, "&status=done") == {"done": ["Think"]}
+    assert columns(visitor, "&status=done") == {"done": ["Think", "Ask, see WAZAA#30"]}
     html = visitor.html(f"{PAGE}?q=nothing")
     assert "Rien ne correspond" in html
     assert f'href="{PAGE}?view=board&amp;q=nothing"' in html
@@ -129,6 +132,18 @@ def test_a_deep_tree_with_a_cycle_ends() -> None:
     assert (row["parts"], row["more"]) == ([], 1)
     (again,) = tree.tree(contents, last, 1)["rows"]
     assert (again["item"]["number"], again["parts"]) == (scene.left[0].number, [])
+
+
+def test_a_closed_item_with_open_parts_is_not_folded_away() -> None:
+    scene = test_forecast.Plan(2)
+    scene.part(of=scene.done[3])
+    scene.part(of=scene.done[2], closed=1)
+
+    rows = tree.tree(Contents(plan_of(scene), Filters()), None, 1)["rows"]
+
+    assert [one["finished"] for one in rows] == [False] * 11 + [True] * 3
+    assert (rows[0]["status"], rows[0]["parts"][0]["status"]) == ("done", "ready")
+    assert (rows[-1]["parts"], rows[-1]["more"]) == ([], 1)
 
 
 def test_the_band_leads_from_today_to_both_dates() -> None:

@@ -73,7 +73,7 @@ def _chosen(viewer: Viewer, request: Request) -> _Choice:
     repository, _, nth = (under or "").partition("#")
     owner, _, repo = repository.partition("/")
     root = viewer.find(owner, repo, nth) if under else None
-    return _Choice(view, Filters.of(request.query), root, number(request, "page", 1), twin=True)
+    return _Choice(view, Filters.of(request.query), root, number(request, "page", 1), request.twin)
 
 
 def _began(parts: Parts) -> Instant:

@@ -1,11 +1,13 @@
 """A plan as a board: a column for each status, and one for the tasks that have no issue."""
 
+from itertools import starmap
+
 from bot.dashboard.page import Data
 from bot.dashboard.plan_views.contents import Contents, Part, Task
 from bot.work.status import Status
 
-CARDS, LISTED = 15, 100
-"""Of one column: on the board, and on a page that has only this status."""
+CARDS, ENDED, LISTED = 20, 8, 100
+"""Of one column: on the board, there if its work has ended, and on a page that has only this status."""
 COLUMNS = (
     *(None, Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW),
     *(Status.BLOCKED, Status.ON_HOLD, Status.DONE, Status.DROPPED),
@@ -22,20 +24,20 @@ def board(contents: Contents, page: int) -> Data:
     columns: dict[Status | None, list[Part]] = {status: [] for status in COLUMNS}
     for part in filter(contents.matches, parts):
         columns[contents.status(part)].append(part)
-    start, size = ((page - 1) * LISTED, LISTED) if contents.filters.status else (0, CARDS)
 
     def card(part: Part) -> Data:
         outside = not isinstance(part, Task) and part not in contents.parent
         return contents.line(part) | {"outside": outside}
 
-    return {
-        "columns": [
-            {
-                "status": status and status.value,
-                "count": len(found),
-                "rows": [*map(card, found[start : start + size])],
-                "more": len(found[start + size :]),
-            }
-            for status, found in columns.items()
-        ]
-    }
+    def column(status: Status | None, found: list[Part]) -> Data:
+        start, size = 0, ENDED if status in (Status.DONE, Status.DROPPED) else CARDS
+        if contents.filters.status:
+            start, size = (page - 1) * LISTED, LISTED
+        return {
+            "status": status and status.value,
+            "count": len(found),
+            "rows": [*map(card, found[start : start + size])],
+            "more": len(found[start + size :]),
+        }
+
+    return {"columns": [*starmap(column, columns.items())], "nested": len(contents.parts) > 1}

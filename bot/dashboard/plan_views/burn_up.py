@@ -5,8 +5,8 @@ from bot.dashboard.page import Data, iso
 from bot.dashboard.plan import Plan
 from bot.vocabulary import DAY, Instant
 
-SHORTEST, LONGEST = 7, 730
-"""Days of the past that the chart shows."""
+SHORTEST = 7
+"""Days of the past that the chart shows at least."""
 POINTS = 120
 
 
@@ -22,7 +22,7 @@ def burn_up(plan: Plan) -> Data | None:
     began = max(
         state.items[plan.master].created_at, min(state.items[one].created_at for one in items)
     )
-    span = min(LONGEST, max(SHORTEST, last - began // DAY + 1))
+    span = max(SHORTEST, last - began // DAY + 1)
     days = sorted({last - span * nth // POINTS for nth in range(POINTS + 1)})
     counts = counts_at((Instant(one * DAY) for one in days), plan.master, audience)
     now, top = counts[-1], max(1, *(one.total for one in counts))
@@ -42,6 +42,7 @@ def burn_up(plan: Plan) -> Data | None:
         "done": " ".join(place(one.end, one.done) for one in counts),
         "total": " ".join([*(place(one.end, one.total) for one in counts), place(end, now.total)]),
         "band": None,
+        "undated": any(one.ticked for one in plan.picture.progress.tasks),
     }
     if expected.p50:
         corners = (now.end, now.done), (expected.p50, now.total), (end, now.total)

@@ -1,5 +1,6 @@
 """All that a plan contains, at any depth, and what the filters leave of it. The tree and the board show this."""
 
+import re
 from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
@@ -14,6 +15,10 @@ from bot.vocabulary import IssueId
 from bot.work.plan import Progress, is_pull, progress
 from bot.work.status import STATUS_OF, Status, Why, is_dropped
 from bot.work.texts import reason_words
+
+_ADDRESS = re.compile(
+    r"https://github\.com/[\w.-]+/([\w.-]+)/(?:issues|pull)/(\d+)(?![\d…])[\w#/-]*"
+)
 
 
 class Task(NamedTuple):
@@ -72,11 +77,12 @@ class Contents:
         return all(one in searchable(self.words(part)) for one in searchable(filters.q).split())
 
     def words(self, task: Task) -> str:
+        """Addresses of items are shortened, as GitHub shows them."""
         if self._texts and task not in self._words:
             entries = self.progress[task.of].tasks
             tasks = (Task(task.of, one) for one in entries)
             self._words.update(zip(tasks, self.plan.audience.tasks(task.of, entries), strict=True))
-        return self._words.get(task, "")
+        return _ADDRESS.sub(r"\1#\2", self._words.get(task, ""))
 
     def line(self, part: Part) -> Data:
         """For the macros of ``plan/lines.html``."""

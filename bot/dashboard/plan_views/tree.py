@@ -7,24 +7,27 @@ from bot.work.status import Status
 
 TOP, BELOW, LINES, LEVELS = 100, 20, 250, 5
 """At most: lines of the first level on a page, lines under one item, all lines, and levels."""
-_LAST = {Status.DONE: 1, Status.DROPPED: 2, None: 0}
+_LAST: dict[Status | None, int] = {Status.DONE: 1, Status.DROPPED: 2}
 
 
 def tree(contents: Contents, under: IssueId | None, page: int) -> Data:
-    """The parts of the plan, or of its item ``under``. ``more`` counts the parts that were left out."""
-    master, shown = contents.plan.master, _shown(contents)
+    """The parts of the plan, or of its item ``under``. ``more`` counts the parts that were left out.
+
+    A row is ``finished`` if it has ended, with all that it contains.
+    """
+    master, shown = contents.plan.master, _Shown(contents)
     root, start = under or master, (page - 1) * TOP
-    parts = shown.get(root, [])
+    parts = shown.parts.get(root, [])
     rows = [contents.line(one) for one in parts[start : start + TOP]]
     left = LINES - len(rows)
     queue = [(root, part, row, 1) for part, row in zip(parts[start:], rows, strict=False)]
     for whole, part, row, level in queue:
-        below = _below(whole, part, contents, shown)
-        fit = below[: min(BELOW, left)] if level < LEVELS else []
+        below, finished = shown.below(whole, part), bool(shown.rank(whole, part))
+        deeper = level < LEVELS and (not finished or contents.filters)
+        fit = below[: min(BELOW, left)] if deeper else []
         left -= len(fit)
         row["parts"], row["more"] = [*map(contents.line, fit)], len(below) - len(fit)
-        row["matches"] = contents.matches(part)
-        row["open"] = bool(contents.filters) or any(_is_open(one, contents) for one in below)
+        row["matches"], row["finished"] = contents.matches(part), finished
         if not isinstance(part, Task):
             queue += ((part, *one, level + 1) for one in zip(fit, row["parts"], strict=True))
     outside = [*filter(contents.passes, contents.outside)] if (root, page) == (master, 1) else []
@@ -36,25 +39,27 @@ def tree(contents: Contents, under: IssueId | None, page: int) -> Data:
     }
 
 
-def _shown(contents: Contents) -> dict[IssueId, list[Part]]:
-    """For each item, its parts that match the filters or contain a match."""
-    shown: dict[IssueId, list[Part]] = {}
-    for whole, parts in reversed(contents.parts.items()):
-        kept = (
-            one for one in parts if contents.matches(one) or _below(whole, one, contents, shown)
-        )
-        shown[whole] = sorted(kept, key=lambda one: _LAST.get(contents.status(one), 0))
-    return shown
+class _Shown:
+    """``parts``: of each item, those that match the filters or contain a match, by their rank."""
 
+    def __init__(self, contents: Contents) -> None:
+        self._contents, self.parts = contents, dict[IssueId, list[Part]]()
+        self._unfinished = set[IssueId]()
+        for whole, parts in reversed(contents.parts.items()):
+            kept = (one for one in parts if contents.matches(one) or self.below(whole, one))
+            ranks = {one: self.rank(whole, one) for one in kept}
+            self.parts[whole] = sorted(ranks, key=ranks.__getitem__)
+            if not all(rank for one, rank in ranks.items() if not isinstance(one, Task)):
+                self._unfinished.add(whole)
 
-def _below(
-    whole: IssueId, part: Part, contents: Contents, shown: dict[IssueId, list[Part]]
-) -> list[Part]:
-    """An item that several others contain has its parts under only one of them, so cycles end."""
-    if isinstance(part, Task) or contents.parent[part] != whole:
-        return []
-    return shown.get(part, [])
+    def below(self, whole: IssueId, part: Part) -> list[Part]:
+        """An item that several others contain has its parts under only one of them, so cycles end."""
+        if isinstance(part, Task) or self._contents.parent[part] != whole:
+            return []
+        return self.parts.get(part, [])
 
-
-def _is_open(part: Part, contents: Contents) -> bool:
-    return not _LAST.get(contents.status(part))
+    def rank(self, whole: IssueId, part: Part) -> int:
+        """0 for what is open, or has open items below it."""
+        if part in self._unfinished and self.below(whole, part):
+            return 0
+        return _LAST.get(self._contents.status(part), 0)
