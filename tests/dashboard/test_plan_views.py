@@ -35,6 +35,7 @@ def visitor() -> Visitor:
         harness.open("anna", "FLUENCE", title, "Part of #20")
     harness.act(acts.CloseIssue("anna", place("FLUENCE#21").repo, 21, completed=False))
     harness.say("anna", "FLUENCE#23", "/ecos claim")
+    harness.say("anna", "WAZAA#31", "Depends on gerivdb/FLUENCE#21")
     harness.says("anna", "WAZAA#31", "Depends on gerivdb/ECOYSTEM#236")
     return Visitor(harness)
 
@@ -69,7 +70,13 @@ def test_the_tree_has_open_work_first_and_progress_for_each_parent(visitor: Visi
     assert found["rows"][1]["progress"] == {"done": 0, "total": 2}
     assert [*map(name, found["outside"]["rows"])] == ["ECOYSTEM#236"]
     html = visitor.html(PAGE)
-    for words in ("non prévue", "@anna", "Pas encore de date", "Terminé : 2 sur 5"):
+    for words in (
+        "non prévue",
+        "FLUENCE#21, abandonnée",
+        "@anna",
+        "Pas encore de date",
+        "Terminé : 2 sur 5",
+    ):
         assert words in html
     assert len(ids := re.findall(r' id="(.*?)"', html)) == len({*ids})
 

@@ -92,6 +92,7 @@ class Contents:
         state, found = self.work.state, self.progress.get(part)
         held = taken(part, state) if self.work.is_open(part) else None
         pull = held.pull if held else None
+        blockers = (one.item for one in self.work.blockers(part))
         author = self.work.is_open(part) and is_pull(part, self.work)
         return {
             "item": viewer.item(part),
@@ -99,7 +100,9 @@ class Contents:
             "by": f"@{state.items[part].author.login}" if author else held.by if held else "",
             "pull": viewer.item(pull) if pull else None,
             "failing": self.work.is_open(part) and bool(failing(state, pull or part)),
-            "waits_for": some([one.item for one in self.work.blockers(part)], viewer, most=2),
+            "waits_for": some(
+                [one for one in blockers if not is_dropped(one, state)], viewer, most=2
+            ),
             "blocks": self.plan.picture.awaited[part] if status is Status.READY else 0,
             "note": self._note(part),
             "progress": {"done": found.done, "total": found.total} if found else None,
@@ -107,10 +110,10 @@ class Contents:
 
     def _note(self, item: IssueId) -> str:
         """The reason for a status, where the rest of the line does not show it."""
-        for reason in self.work.standing(item).reasons[:1]:
+        for reason in self.work.standing(item).reasons:
             if (
                 STATUS_OF[reason.why] in (Status.ON_HOLD, Status.DROPPED)
-                or reason.why in (Why.SIDE_BRANCH, Why.UPSTREAM)
+                or reason.why in (Why.WAITS_FOR_DROPPED, Why.SIDE_BRANCH, Why.UPSTREAM)
                 or (reason.taken and reason.taken.stage in (Stage.STUCK, Stage.MERGED))
             ):
                 return str(reason_words(reason, self.plan.audience.short, self.plan.language))
