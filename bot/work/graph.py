@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from bot.frozen import dataclass, replace
 from bot.record.fact import PlanEntry
@@ -74,6 +74,8 @@ class Graph:
         self._near: dict[IssueId, Near] = {}
         self._listed: dict[IssueId, _Listed] = {}
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
+        self.progresses: dict[IssueId, Any] = {}
+        """The cache of :func:`bot.work.plan.progress`."""
 
     def reuse(self, earlier: "Graph", changed: Iterable[IssueId]) -> None:
         """Take over the cache of ``earlier``, a graph for the same viewer, except for the ``changed`` items."""
@@ -98,6 +100,9 @@ class Graph:
             links = self.state.links_of.get(item)
             known = self._near[item] = self._read(item, links) if links else _UNLINKED
         return known
+
+    def is_linked(self, item: IssueId) -> bool:
+        return self.near(item) is not _UNLINKED
 
     def entries(self, plan: IssueId) -> tuple[PlanEntry, ...]:
         """The entries of ``plan`` that count. They name only visible items whose mention is confirmed, and the

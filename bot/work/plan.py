@@ -54,6 +54,13 @@ class Progress:
 
 def progress(plan: IssueId, work: Work) -> Progress:
     """The entries in their order, then the other linked work, then the duplicates of other pieces."""
+    known: Progress | None = work.progresses.get(plan)
+    if known is None:
+        known = work.progresses[plan] = _progress(plan, work)
+    return known
+
+
+def _progress(plan: IssueId, work: Work) -> Progress:
     entries, pieces = work.entries(plan), list[Piece]()
     counted = {plan}
 

@@ -215,7 +215,7 @@ class Work(Graph):
             yield Reason(Why.SIDE_BRANCH)
         else:
             yield from self._on_hold(item)
-            yield from self._blocked(item)
+            yield from self._blocked(item) if self.is_linked(item) else ()
             yield from self._under_way(item)
 
     def _on_hold(self, item: IssueId) -> Iterator[Reason]:
@@ -225,11 +225,12 @@ class Work(Graph):
         if excess_releases(item, self.state):
             yield Reason(Why.GIVEN_BACK)
         yield from (Reason(Why.LABEL, label=one) for one in self._hold_labels(item))
-        originals = sorted(self.near(item).originals)
-        if standing := tuple(one for one in originals if self._outlives(one, item)):
-            yield Reason(Why.DUPLICATE, standing)
-        if dropped := self.dropped_parents(item):
-            yield Reason(Why.PARENT_DROPPED, dropped)
+        if self.is_linked(item):
+            originals = sorted(self.near(item).originals)
+            if standing := tuple(one for one in originals if self._outlives(one, item)):
+                yield Reason(Why.DUPLICATE, standing)
+            if dropped := self.dropped_parents(item):
+                yield Reason(Why.PARENT_DROPPED, dropped)
         if self.state.repositories[item.repo].snapshot.archived:
             yield Reason(Why.ARCHIVED)
 
@@ -242,16 +243,16 @@ class Work(Graph):
             yield Reason(why, tuple(items), None if holder == item else holder, plan=plan)
 
     def _under_way(self, item: IssueId) -> Iterator[Reason]:
-        state = self.state
+        state, linked = self.state, self.is_linked(item)
         if state.items[item].kind is ItemKind.PULL_REQUEST:
             yield Reason(Why.OPEN_PULL)
         if (held := taken(item, state)) is not None:
             reviewed = held.stage in (Stage.IN_REVIEW, Stage.MERGED)
             pull = (held.pull,) if held.pull and self.sees(held.pull.repo) else ()
             yield Reason(Why.HAS_PULL if reviewed else Why.TAKEN, pull, taken=held)
-        if not (held and held.pull) and (pulls := tuple(self._other_pulls(item))):
+        if linked and not (held and held.pull) and (pulls := tuple(self._other_pulls(item))):
             yield Reason(Why.HAS_PULL, pulls)
-        if parts := self.open_work(item):
+        if linked and (parts := self.open_work(item)):
             yield Reason(Why.OPEN_PARTS, parts)
         if item in self.masters:
             yield Reason(Why.MASTER)
