@@ -110,11 +110,13 @@ class ActionWorker:
             self._agenda.drop(action)
             return
         try:
-            found = self._prepared(action, pending, me, await self._inputs(pending.action))
+            found = await self._prepared(action, pending, me, await self._inputs(pending.action))
         except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
             park(self._context, error, "rendering a write", pending.action.item)
             found = GivenUp(_broke(error), pending.uncertain)
         match found:
+            case _ if action not in self._context.state.outbox:  # replaced while it was rendered
+                self._agenda.drop(action)
             case Task():
                 await self._perform(found, pending)
             case int():
@@ -141,7 +143,7 @@ class ActionWorker:
                 found[message] = await context.in_thread(partial(row.search, message, audience))
         return found
 
-    def _prepared(
+    async def _prepared(
         self, action: ActionId, pending: Pending, me: UserId, inputs: Mapping[Message, object]
     ) -> Task | Instant | End:
         """The task to perform, the time to try again, or the result if no call is needed."""
@@ -155,7 +157,9 @@ class ActionWorker:
             due = max(due, earliest(task), rested(pending.action, context))
         if due > context.now:
             return due
-        task = worded(task, context, inputs)
+        if (rendered := await worded(task, context, inputs)) is None:
+            return context.now
+        task = rendered
         if settling:
             return task
         done = row_of(task.action).idle(task, state)

@@ -1,10 +1,12 @@
 """Makes the task for an action of the outbox: where to write, what is known of earlier tries, and the text.
 
-Pure. The text is rendered from the current state, as late as possible, since what may be shown can change.
+The text is rendered from the current state, as late as possible, since what may be shown can change.
 """
 
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
+from operator import is_
 
 from bot.github.limits import MINUTE
 from bot.github.writes.task import Task, Tries
@@ -17,6 +19,7 @@ from bot.record.action import (
     Action,
     ActionId,
     Desired,
+    Refresh,
     Reply,
 )
 from bot.record.message import Message
@@ -24,6 +27,7 @@ from bot.state.feature_tables.adoption import has_left
 from bot.state.feature_tables.silence import silent_until
 from bot.state.pending import Pending, is_ahead
 from bot.vocabulary import HOUR, Instant, UserId
+from bot.work.changes import setting
 
 UPGRADE_PAUSE = 1_000
 """Milliseconds between two checks whether the upgrade of the log has ended, or a scan's rights are known."""
@@ -81,22 +85,27 @@ def _awaits_rights(context: Context) -> bool:
     return context.now < max(began + RIGHTS_TIMEOUT, context.since + RIGHTS_RETRY)
 
 
-def worded(task: Task, context: Context, inputs: Mapping[Message, object]) -> Task:
-    """``task`` with the text to write now, and the repositories and titles that it shows."""
-    repository = context.state.repositories[task.action.item.repo]
-    audience = Audience(
-        context.state,
-        context.words,
-        context.pages,
-        repository.snapshot,
-        context.now,
-        prepared=inputs,
-    )
+async def worded(task: Task, context: Context, inputs: Mapping[Message, object]) -> Task | None:
+    """``task`` with the text to write now, and the repositories and titles that it shows.
+
+    ``None`` if it must be rendered again, since what may be shown changed meanwhile.
+    """
+    state, item = context.state, task.action.item
+    where = state.repositories[item.repo].snapshot
+    audience = Audience(state, context.words, context.pages, where, context.now, prepared=inputs)
+    if not (isinstance(task.action, Refresh) and context.is_slow(item)):
+        return _worded(task, audience)
+    audience = replace(audience, words=context.history.text)
+    task = await context.rendered(partial(_worded, task, audience))
+    return task if all(map(is_, setting(state), setting(context.state))) else None
+
+
+def _worded(task: Task, audience: Audience) -> Task:
     prepared = row_of(task.action).worded(task, task.action, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()
     return replace(
         prepared,
-        names=tuple(sorted(audience.named - {repository.snapshot.id})),
+        names=tuple(sorted(audience.named - {task.action.item.repo})),
         titles=tuple(sorted(titles)),
     )
 

@@ -44,6 +44,7 @@ from bot.record.text import Place, Text
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import is_ahead
+from bot.state.repo_settings import masters
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
 GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
@@ -51,6 +52,9 @@ GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
 
 SHORT = 2_000
 """Up to this many characters are parsed on the event loop, since handing them to a thread would take longer."""
+
+MANY_LINKS = 2_000
+"""From this many on, a master issue's roll-up or proposal may take a tenth of a second."""
 
 BUSY_PAUSE = 0.05
 """Seconds until a proposal is offered again when the log is full or has no leader."""
@@ -114,6 +118,7 @@ class Context:
         self._pacer = pacer
         self._latest = Instant(0)
         self._reader = ThreadPoolExecutor(1, thread_name_prefix="reader")
+        self._renderer = ThreadPoolExecutor(1, thread_name_prefix="renderer")
         self._told: dict[Index, Signal] = {}
         self._late: dict[tuple[str, str, bytes], Signal] = {}
         self._undecided: dict[str, list[Signal]] = {}
@@ -144,6 +149,7 @@ class Context:
     def close(self) -> None:
         self.scheduler.cancel(persistent=True)
         self._reader.shutdown(wait=False, cancel_futures=True)
+        self._renderer.shutdown(wait=False, cancel_futures=True)
 
     def resume(self, state: State, inbounds: dict[str, Inbound]) -> None:
         """Start from the state of the log; ``inbounds`` are those of its waiting causes."""
@@ -329,6 +335,14 @@ class Context:
 
     async def in_thread(self, work: Callable[[], Result]) -> Result:
         return await asyncio.to_thread(work)  # not the reader: decisions wait for that
+
+    def is_slow(self, item: IssueId) -> bool:
+        """Whether texts for ``item`` must be rendered off the event loop. A proposal reads all links."""
+        return len(self.state.links) >= MANY_LINKS and item in masters(self.state)
+
+    async def rendered(self, render: Callable[[], Result]) -> Result:
+        """One at a time, since each further thread delays the event loop. ``render`` must not use :attr:`words`."""
+        return await asyncio.get_running_loop().run_in_executor(self._renderer, render)
 
     def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         return self._ports.log.tail(after)

@@ -4,7 +4,8 @@ A decision reads only the items near its event. This worker reads the whole stat
 whose status may have changed. It asks about all items at the start of a term and once a day, so it loses nothing.
 """
 
-from collections.abc import Callable, Collection, Iterator
+import dataclasses
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import cache, partial
 from operator import is_
 
@@ -126,7 +127,7 @@ class FollowUps(FeatureWorker):
             home = state.repositories.get(item.repo)
             try:
                 if home is not None and home.installation is not None and item in state.items:
-                    found |= dict.fromkeys(self._due(item, since, audience_of(item.repo)))
+                    found |= dict.fromkeys(await self._answers(item, since, audience_of(item.repo)))
             except Exception as error:  # noqa: BLE001 whatever it is, the other items go on
                 park(context, error, "following up on a change", item)
             if nth % SLICE == 0:
@@ -137,11 +138,19 @@ class FollowUps(FeatureWorker):
             if self._dirty[item] is since:
                 del self._dirty[item]
 
+    async def _answers(
+        self, item: IssueId, since: Index | None, audience: Audience
+    ) -> Iterable[Inbound]:
+        context = self._context
+        if item in audience.work.masters:  # with a model of its own, to learn what it depends on
+            audience = self._audience(audience.state, item.repo)
+            if context.is_slow(item):
+                audience = dataclasses.replace(audience, words=context.history.text)
+                return await context.rendered(lambda: [*self._due(item, since, audience)])
+        return self._due(item, since, audience)
+
     def _due(self, item: IssueId, since: Index | None, audience: Audience) -> Iterator[Inbound]:
-        state, is_master = audience.state, item in audience.work.masters
-        if is_master:  # with a model of its own, to learn what it depends on
-            audience = self._audience(state, item.repo)
-        skipped = False
+        state, is_master, skipped = audience.state, item in audience.work.masters, False
         for row in FOLLOW_UPS.rows:
             if row.aspect and self._is_covered(Refresh(item, row.aspect), since, state):
                 skipped = True

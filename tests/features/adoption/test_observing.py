@@ -7,9 +7,11 @@ from bot.features.adoption.texts import AdoptionConfirmed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.lab.simulation import event_loop
+from bot.orchestrator.runtime import context
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
-from bot.vocabulary import RepoName, Visibility
+from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.conftest import LONG
 from tests.features.native.test_native import native
 from tests.replica.harness import Place, ReplicaHarness, place, policy
@@ -49,6 +51,25 @@ def _own(harness: ReplicaHarness) -> list[Effect]:
 def picture(harness: ReplicaHarness) -> list[object]:
     places: tuple[Place, ...] = (FIRST, "WAZAA#29", "WAZAA#30", "WAZAA#31", "partner/Shop#5")
     return [(harness.shown(one), harness.labels(one), len(harness.said(one))) for one in places]
+
+
+def test_with_many_links_the_proposal_is_rendered_in_a_thread(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    expected = picture(installed())
+    monkeypatch.setattr(context, "MANY_LINKS", 0)
+    harness = installed()
+    assert picture(harness) == expected
+
+    monkeypatch.setattr(event_loop, "THREAD", 5.0)
+    harness.wait(HOUR)
+    harness.say("tom", FIRST, "Uses WAZAA#31")
+    harness.wait(4_000)
+    harness.act(acts.ChangeVisibility("anna", place("WAZAA#29").repo, Visibility.PRIVATE))
+    for _ in range(100):
+        assert "issues/31" not in "".join(harness.shown(FIRST)), "it was hidden while rendering"
+        harness.wait(200)
+    assert "WAZAA" not in "".join(harness.shown(FIRST))
 
 
 def test_it_writes_one_comment_in_the_first_master_issue_that_it_reaches() -> None:
