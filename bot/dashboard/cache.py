@@ -1,7 +1,7 @@
 """Computes the data of pages off the event loop, and keeps it for viewers who see the same repositories.
 
-A large installation gets the last result at once, while the next one is computed. No result is used after one of its
-texts was erased, or one of its items was removed.
+For a few seconds after a change, a large installation gets the last result at once, while the next one is computed. No
+result is used after one of its texts was erased, or one of its items was removed.
 """
 
 import asyncio
@@ -9,20 +9,24 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from functools import partial
+from time import thread_time
 
 import structlog
 
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
+from bot.orchestrator.runtime.recovery import recorded_at
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 log = structlog.get_logger()
 LARGE = 2_000
 """Items from which on pages may lag behind the state."""
 OLDEST = 60_000
-"""Milliseconds after which a result is not used."""
-REST = 4
-"""After a renewal, the next one waits so many times as long as it took."""
+"""Milliseconds after which a result is not used, even if the log has not grown: pages depend on the time."""
+REST, LEAST_REST = 3, 1_500
+"""A result is renewed when it is so many times as old as the CPU time that it took, or else so many milliseconds."""
+RENEWAL = 2_500
+"""A result is used for so many milliseconds beyond its rest, counted from the first entry that it lacks."""
 KEPT = 256
 """Results of each kind."""
 
@@ -34,22 +38,29 @@ class _Result:
     data: Data
     applied: Index
     at: Instant
+    rest: float
     texts: set[TextId]
     items: list[IssueId]
 
 
 @dataclass(eq=False, slots=True)
 class _Slot:
+    """``due``: the last request that the result was too old for."""
+
     result: _Result | None = None
+    due: tuple[Viewer, Compute] | None = None
+    renewing: asyncio.Task[None] | None = None
 
 
 class Cache:
+    """``renewals`` counts the results that were replaced in the background: open pages must look again."""
+
     def __init__(self, parts: Parts) -> None:
         self._parts = parts
         self._slots: defaultdict[str, dict[Hashable, _Slot]] = defaultdict(dict)
-        self._jobs = Jobs[_Result](at_once=2)
-        self._due: dict[_Slot, tuple[Viewer, Compute]] = {}
-        self._renewing: asyncio.Task[None] | None = None
+        self._jobs, self._turn = Jobs[_Result](at_once=2), asyncio.Lock()
+        self._oldest = Index(0)
+        self.renewals = 0
 
     async def get(self, name: Hashable, viewer: Viewer, compute: Compute, kind: str = "") -> Data:
         """``compute`` may depend on ``name`` and on the viewer's audience alone. Do not change what is returned.
@@ -60,26 +71,36 @@ class Cache:
         key = name, frozenset(state.repositories)
         slots[key] = slot = slots.pop(key, None) or _Slot()
         if len(slots) > KEPT:
-            self._due.pop(slots.pop(next(iter(slots))), None)
+            slots.pop(next(iter(slots))).due = None
         while (result := slot.result) is None or not self._usable(result, viewer):
-            self._due.pop(slot, None)
+            slot.due = None
             result = await self._jobs.run(slot, partial(self._compute, slot, viewer, compute))
             if result.applied >= state.applied and not self._erased(result):
                 return result.data
         if result.applied < state.applied or self._parts.now() - result.at > OLDEST / 2:
-            self._due[slot] = viewer, compute
-            if self._renewing is None or self._renewing.done():
-                self._renewing = asyncio.create_task(self._renew())
+            slot.due = viewer, compute
+            if slot.renewing is None or slot.renewing.done():
+                slot.renewing = asyncio.create_task(self._renew(slot, result))
         return result.data
+
+    def catch_up(self) -> None:
+        """No later page lacks what is in the log now. Whoever has just acted expects to see the effect."""
+        self._oldest = self._parts.state.applied
 
     def _usable(self, result: _Result, viewer: Viewer) -> bool:
         state = self._parts.state
         return (
             0 <= self._parts.now() - result.at < OLDEST
-            and (result.applied >= viewer.audience.state.applied or len(state.items) >= LARGE)
+            and (result.applied >= viewer.audience.state.applied or self._may_lag(result))
             and all(item in state.items for item in result.items)
             and not self._erased(result)
         )
+
+    def _may_lag(self, result: _Result) -> bool:
+        if len(self._parts.state.items) < LARGE or result.applied < self._oldest:
+            return False
+        lacks_since = recorded_at(self._parts.ledger, Index(result.applied + 1))
+        return abs(self._parts.now() - lacks_since) < result.rest + RENEWAL
 
     def _erased(self, result: _Result) -> bool:
         return len(self._parts.ledger.texts(result.texts)) < len(result.texts)
@@ -94,24 +115,29 @@ class Cache:
 
         audience = replace(viewer.audience, words=words, titled=set())
         state, at = audience.state, audience.now or self._parts.now()
-        data = await in_thread(compute, replace(viewer, audience=audience))
+        data, took = await in_thread(_timed, compute, replace(viewer, audience=audience))
         read = {text for text, content in texts.items() if content is not None}
         items = [item for item in audience.titled if item in state.items]
-        result = _Result(data, state.applied, at, read, items)
+        result = _Result(data, state.applied, at, max(LEAST_REST, REST * took), read, items)
         if slot.result is None or slot.result.applied <= state.applied:
             slot.result = result
         return result
 
-    async def _renew(self) -> None:
-        clock = asyncio.get_running_loop().time
-        while self._due:
-            viewer, compute = self._due.pop(slot := next(iter(self._due)))
-            if slot.result is not None and (viewer.audience.now or 0) < slot.result.at:
-                continue
-            start = clock()
+    async def _renew(self, slot: _Slot, old: _Result) -> None:
+        await asyncio.sleep((old.rest - max(0, self._parts.now() - old.at)) / 1000)
+        async with self._turn:  # leaves a thread for those who wait for their page
+            due, slot.due = slot.due, None
+            if due is None:
+                return
             try:
-                await self._jobs.run(slot, partial(self._compute, slot, viewer, compute))
+                await self._jobs.run(slot, partial(self._compute, slot, *due))
             except Exception:
                 slot.result = None  # the next request shows the error
                 log.exception("a page could not be renewed")
-            await asyncio.sleep(REST * (clock() - start))
+            self.renewals += 1
+
+
+def _timed(compute: Compute, viewer: Viewer) -> tuple[Data, float]:
+    """With the milliseconds of CPU that it took."""
+    start = thread_time()
+    return compute(viewer), 1000 * (thread_time() - start)

@@ -10,14 +10,15 @@ from starlette.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from bot.api.connection import STREAMS
+from bot.dashboard.cache import Cache
 from bot.dashboard.page import Parts
 from bot.errors import Outage, UserMistake
 from bot.system.tasks import wait_for
 from bot.webhooks.client_limits import Quota, address_of
 
-TICK = 2.0
+TICK = 1.0
 """Seconds between two looks at the log."""
-ROUND = 8
+ROUND = 16
 """Ticks after which the data is read anyway: rights, presence and queues change without the log."""
 PAUSE = 0.1
 """Seconds between the starts of two looks, of all streams together. None waits for another to end."""
@@ -41,13 +42,13 @@ class Live:
         self.uses: set[_Use] = set()
 
     async def events(self, look: Look) -> AsyncIterator[str]:
-        sent, seen = "", (-1, -1)
+        sent, seen, cache = "", None, self._parts.kept(Cache)
         for tick in count():
             if due := tick % ROUND == 0:
                 yield ":\n\n"  # proxies close silent connections
-            now = self._parts.state.applied, self._parts.reports.changes
-            if due or seen != now:
-                seen = now
+            changes = self._parts.state.applied, self._parts.reports.changes, cache.renewals
+            if due or changes != seen:
+                seen = changes
                 if (version := await self._look(look)) is None:
                     return
                 if version != sent:

@@ -34,6 +34,17 @@ class Past:
         self._ledger, self._parts = parts.ledger, parts
         self._kept: dict[tuple[IssueId, Index], State] = {}
         self._jobs, self._places = Jobs[State](at_once=1), asyncio.Semaphore(WAITING)
+        self._spare: ChildProcess | None = None
+
+    async def prepare(self) -> None:
+        """Start the process of the next replay, which saves it half a second. End it with :meth:`close`."""
+        if self._spare is None and not self._jobs.busy and isinstance(self._ledger, LedgerReader):
+            self._spare = await _start(self._ledger)
+
+    async def close(self) -> None:
+        if self._spare is not None:
+            await self._spare.stop()
+            self._spare = None
 
     async def state(self, master: IssueId, at: Instant) -> State:
         """It hides nothing; see :func:`looking_back`. Raises Outage or UserMistake."""
@@ -59,9 +70,9 @@ class Past:
     async def _replay(self, master: IssueId, upto: Index) -> State:
         if upto <= SHORT or not isinstance(self._ledger, LedgerReader):
             return await in_thread(replay.replayed, self._ledger, upto, master)
-        arguments = self._ledger.path.absolute(), upto, master.repo, master.number
-        command = sys.executable, "-m", replay.__name__, *arguments
-        process = await ChildProcess(command, folder=Path(__file__).parents[2]).start()
+        spare, self._spare = self._spare, None
+        process = spare if spare and spare.returncode is None else await _start(self._ledger)
+        process.write(f"{upto} {master.repo} {master.number}\n".encode())
         try:
             async with asyncio.timeout(SECONDS):
                 saved = await process.stdout.read()
@@ -71,6 +82,11 @@ class Past:
         if process.returncode:
             raise Outage("a replay failed: run `ecos log verify`")
         return await in_thread(snapshot.load, saved)
+
+
+async def _start(ledger: LedgerReader) -> ChildProcess:
+    command = sys.executable, "-m", replay.__name__, ledger.path.absolute()
+    return await ChildProcess(command, folder=Path(__file__).parents[2]).start()
 
 
 def looking_back(viewer: Viewer, then: State, at: Instant) -> Viewer:

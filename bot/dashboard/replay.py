@@ -1,9 +1,10 @@
 """The state of one master issue at an earlier entry of the log.
 
-As a program it gets the ledger, the entry, the repository and the number, and prints a snapshot.
+As a program it gets the ledger as its argument, reads the entry, the repository and the number, and prints a snapshot.
 """
 
 import gc
+import os
 import sys
 from collections.abc import Collection
 from pathlib import Path
@@ -14,22 +15,26 @@ from bot.feature_list import register_features
 from bot.features.rollup.data import picture
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import from_snapshot
 from bot.orchestrator.say.audience import Audience, other_end
 from bot.orchestrator.scan_view import counting_unknown
 from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.state import snapshot
 from bot.state.feature_tables.plans import TRACKED
 from bot.state.feature_tables.runs import RUNS
+from bot.state.fold.evolve import fold_to
 from bot.state.imports import scanned
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 from bot.work.changes import TABLES
 
+_UNREAD = ("versions", "turned")
+
 
 def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
     """It has what is linked to ``master``, and what the status and the rank of its work depend on."""
-    state = with_entries(recover(ledger, upto), ledger)
+    start = from_snapshot(ledger, upto) or State()
+    state = with_entries(fold_to(ledger.rows(start.applied), upto, start, _UNREAD), ledger)
     view = counting_unknown(state) if scanned(state) else state.branch()
     TRACKED.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
@@ -61,12 +66,16 @@ def only(state: State, items: Collection[IssueId]) -> State:
     return part
 
 
-def main(path: str, upto: str, repo: str, number: str) -> None:
+def main(path: str) -> None:
     gc.disable()
     register_features()
-    with LedgerReader(Path(path)) as ledger:
-        state = replayed(ledger, Index(int(upto)), IssueId(RepoId(int(repo)), int(number)))
-    sys.stdout.buffer.write(snapshot.save(state))
+    if asked := sys.stdin.readline().split():  # nothing, if the bot has ended
+        upto, repo, number = map(int, asked)
+        with LedgerReader(Path(path)) as ledger:
+            state = replayed(ledger, Index(upto), IssueId(RepoId(repo), number))
+        sys.stdout.buffer.write(snapshot.save(state))
+        sys.stdout.flush()
+    os._exit(0)  # Python would take long to clean up
 
 
 if __name__ == "__main__":

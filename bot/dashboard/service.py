@@ -16,8 +16,11 @@ from bot.config.dashboard import HOST, PORT
 from bot.config.settings import Settings
 from bot.dashboard.page import Parts
 from bot.dashboard.sign_in import Provider
+from bot.dashboard.warming import Warming
 from bot.dashboard.web import Dashboard
 from bot.system.supervisor import Supervisor
+
+WARMING = "dashboard cache"
 
 
 @asynccontextmanager
@@ -43,11 +46,13 @@ async def serving(
             if shared and isinstance(parts.group, GroupService)
             else server.serve(sockets=[listening]),
         )
+        supervisor.keep(WARMING, Warming(own, dashboard.parts))
         try:
             yield own.url or url_of(listening).replace("//0.0.0.0", "//127.0.0.1")
         finally:
             dashboard.live.closed.set()
             server.should_exit = True
+            await supervisor.stop(WARMING)
             await asyncio.wait({answering})
 
 

@@ -21,6 +21,10 @@ class Jobs(Generic[Result]):
         self._at_once = at_once
         self._running: dict[Hashable, asyncio.Task[Result]] = {}
 
+    @property
+    def busy(self) -> bool:
+        return bool(self._running)
+
     async def run(self, key: Hashable, job: Callable[[], Awaitable[Result]]) -> Result:
         while key not in self._running and len(self._running) >= self._at_once:
             await asyncio.wait(self._running.values(), return_when=asyncio.FIRST_COMPLETED)

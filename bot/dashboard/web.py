@@ -17,6 +17,7 @@ from starlette.types import Receive, Scope, Send
 
 from bot.config.dashboard import CALLBACK, LOOPBACK, URL, DashboardSettings, Open
 from bot.dashboard.actions import ACTIONS
+from bot.dashboard.cache import Cache
 from bot.dashboard.cookies import Cookies, Visit, same
 from bot.dashboard.live import Live, Stream
 from bot.dashboard.page import Data, Forbidden, NotFound, Page, Parts, Request
@@ -219,12 +220,14 @@ class Dashboard:
         if action := ACTIONS.get(http.scope["path"]):
             viewer, _ = await self.viewers.of(visit.user)
             then = await action(viewer, Request(self.parts, {}, {}, form))
+            self.parts.kept(Cache).catch_up()
             return RedirectResponse(then or _referrer(http), 303)
         page, request = self._admit(http)
         if page.action is None:
             return PlainTextResponse("Use GET.\n", 405, {"allow": "GET, HEAD"})
         viewer, _ = await self.viewers.of(visit.user)
         await page.action(viewer, replace(request, form=form))
+        self.parts.kept(Cache).catch_up()
         return RedirectResponse(_address(http, http.scope["path"]), 303)
 
     def _frame(self, http: Http, title: str) -> Frame:

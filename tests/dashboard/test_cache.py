@@ -5,12 +5,15 @@ import threading
 
 import pytest
 
-from bot.dashboard import cache
-from bot.dashboard.page import Data, Viewer
-from bot.dashboard.pages import home
+from bot.dashboard import cache, warming
+from bot.dashboard.page import Data, Page, Request, Viewer
+from bot.dashboard.pages import home, search
+from bot.lab.sandbox import acts
 from tests.dashboard.test_masters import PAGE
-from tests.dashboard.visitor import Visitor, dashboard_of
+from tests.dashboard.test_web import listen
+from tests.dashboard.visitor import SETTINGS, Visitor, dashboard_of
 from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import place
 
 
 @pytest.fixture(scope="module")
@@ -61,3 +64,67 @@ def test_lists_and_history_evict_no_overview(
     for rest in ("/work?page=2", "?at=2001-01-01"):
         visitor.json(PAGE + rest)
     assert visitor.json("/") == before
+
+
+@pytest.fixture
+def large(monkeypatch: pytest.MonkeyPatch) -> AgentHarness:
+    monkeypatch.setattr(cache, "LARGE", 0)
+    monkeypatch.setattr(cache, "REST", 0)  # the time is virtual, but CPU time is not
+    harness = AgentHarness()
+    harness.settle()
+    return harness
+
+
+def close_plan(harness: AgentHarness, then_wait: int) -> None:
+    harness.act(acts.CloseIssue("anna", place("WAZAA#29").repo, 29))
+    harness.wait(then_wait)
+
+
+def is_closed(visitor: Visitor) -> bool:
+    return "closed" in [one["item"]["state"] for one in visitor.json("/")["masters"]]
+
+
+@pytest.mark.parametrize(("later", "shown"), [(1_000, False), (5_000, True)])
+def test_a_large_installation_lags_for_seconds(
+    large: AgentHarness, later: int, shown: bool
+) -> None:
+    visitor = Visitor(large)
+    assert not is_closed(visitor)
+    large.wait(20_000)
+    close_plan(large, later)
+    assert is_closed(visitor) is shown
+
+
+def test_an_open_page_hears_of_the_renewed_result(large: AgentHarness) -> None:
+    visitor = Visitor(large)
+    heard, task = listen(visitor)
+    for nth in (2, 3):  # the second change is not near a regular look, if the first was
+        large.act(acts.EditIssue("anna", place("WAZAA#29").repo, 29, f"Title {nth}"))
+        large.wait(5_000)
+        assert len(heard) == nth
+    visitor.dashboard.live.closed.set()
+    large.wait(2_000)
+    assert task.done()
+
+
+def test_no_page_lags_after_an_action(large: AgentHarness) -> None:
+    async def act(viewer: Viewer, request: Request) -> None:
+        pass
+
+    anna = Visitor(large, "anna")
+    anna.dashboard.pages += (Page("/act", "", "", home.overview, action=act),)
+    assert not is_closed(anna)
+    close_plan(large, 1_000)
+    assert anna.post("/act").status_code == 303
+    assert is_closed(anna)
+
+
+def test_the_first_visitor_finds_the_work_done(
+    large: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    anna = Visitor(large, "anna")
+    large.run(warming.Warming(SETTINGS, anna.dashboard.parts).look())
+    monkeypatch.setattr(home, "_overview", None)
+    monkeypatch.setattr(search.Titles, "_read", None)
+    assert not is_closed(anna)
+    assert anna.json("/search?q=chore")["rows"]

@@ -140,6 +140,7 @@ def test_a_large_installation_lags_but_not_in_what_it_hides(
 ) -> None:
     monkeypatch.setattr(cache, "LARGE", 0)
     monkeypatch.setattr(cache, "OLDEST", 10**9)
+    monkeypatch.setattr(cache, "RENEWAL", 10**9)
     visitor = Visitor(harness)
     before = drawn(visitor)
     harness.does(acts.CloseIssue, "anna", "FLUENCE#20")

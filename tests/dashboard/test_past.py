@@ -26,6 +26,7 @@ def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.Monk
     async def ask(ledger: LedgerReader) -> None:
         earlier._ledger, head = ledger, ledger.head()
         assert head.recorded_at is not None
+        await earlier.prepare()
         asked = [earlier.state(master, head.recorded_at) for _ in range(past.WAITING + 1)]
         answers = await asyncio.gather(*asked, return_exceptions=True)
         assert (expected := replayed(ledger, head.index, master)).links
@@ -37,6 +38,11 @@ def test_a_process_gives_the_same_state(tmp_path: Path, monkeypatch: pytest.Monk
         await asyncio.gather(
             *asyncio.all_tasks() - {asyncio.current_task()}, return_exceptions=True
         )
+        await earlier.prepare()
+        spare = earlier._spare
+        await earlier.close()
+        assert spare is not None
+        assert spare.returncode is not None
 
     with LedgerReader(tmp_path / "ledger") as ledger:
         asyncio.run(ask(ledger))

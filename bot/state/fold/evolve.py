@@ -73,11 +73,14 @@ def fold(state: State, committed: Committed, payload: Payload | None) -> State:
     return branch
 
 
-def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -> State:
+def fold_to(
+    rows: Iterable[EntryRow], upto: Index, start: State | None = None, unread: Iterable[str] = ()
+) -> State:
     """The state after entry ``upto``, from ``rows`` that follow ``start`` or begin the log.
 
     For a sound log, the result is that of :func:`evolve`. Intermediate states are not needed, so one state is changed
-    in place. Of the most frequent entries, only what the fold needs is decoded.
+    in place. Of the most frequent entries, only what the fold needs is decoded. ``unread``: the tables to leave
+    empty in the result, which saves time.
     """
     state = (State() if start is None else start).transient()
     wanted = islice(rows, max(0, min(upto - state.applied, maxsize)))
@@ -92,6 +95,8 @@ def fold_to(rows: Iterable[EntryRow], upto: Index, start: State | None = None) -
             _await(state, key, index, place.repo)
         else:
             apply(state, codec.decode(Entry(index, term, kind, key, payload, at)), key, index)
+    for name in unread:
+        getattr(state, name).clear()
     return state.persistent()
 
 

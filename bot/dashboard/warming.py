@@ -1,0 +1,46 @@
+"""In a very large installation, prepares the home page, the search and "as of" before anybody asks for them."""
+
+import asyncio
+from dataclasses import replace
+
+from bot.config.dashboard import DashboardSettings, Open
+from bot.dashboard.page import Parts, Request
+from bot.dashboard.pages import home, search
+from bot.dashboard.past import Past
+from bot.dashboard.viewers import Viewers
+
+HUGE = 20_000
+"""Items from which on it is worth the CPU time."""
+PAUSE = 2.5
+"""Seconds between two looks at the home page. With the time to compute it, that is less than a result may lag."""
+UNREAD = 2_000
+"""New titles that are left for the next search to read."""
+
+
+class Warming:
+    """For viewers who see all repositories. It waits while an import runs."""
+
+    def __init__(self, settings: DashboardSettings, parts: Parts) -> None:
+        self._parts, self._read = parts, -UNREAD
+        self._viewers = Viewers(replace(settings, open=Open.EVERYTHING), parts)
+        self.fault: str | None = None
+
+    async def run(self) -> None:
+        past = self._parts.kept(Past)
+        try:
+            while True:
+                state = self._parts.state
+                if len(state.items) >= HUGE and not state.imports:
+                    await past.prepare()
+                    await self.look()
+                self.fault = None
+                await asyncio.sleep(PAUSE)
+        finally:
+            await past.close()
+
+    async def look(self) -> None:
+        parts, (viewer, _) = self._parts, await self._viewers.of(None)
+        await home.overview(viewer, Request(parts, {}, {}))
+        if len(parts.state.items) >= self._read + UNREAD:
+            self._read = len(parts.state.items)
+            await search.search(viewer, Request(parts, {}, {"q": "ecos"}))
