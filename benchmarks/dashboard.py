@@ -1,4 +1,4 @@
-"""``dashboard``: the pages of master issues over HTTP, from a whole bot with 100,000 items that keep changing."""
+"""``dashboard``: pages over HTTP, from a whole bot with 100,000 items that keep changing."""
 
 import json
 import signal
@@ -6,6 +6,7 @@ import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
@@ -26,8 +27,25 @@ from bot.system.clock import wall_clock
 from bot.system.garbage_collector import resting_collector
 
 MASTER = f"/masters/{sandbox.SPEAKER}/{plans.REPOSITORIES[0]}/1"
+PAGES = {
+    "overview": "/",
+    "master issue": MASTER,
+    "board": f"{MASTER}?view=board",
+    "graph": f"{MASTER}?view=graph",
+    "map": "/map",
+    "search": "/search?q=step+4711",
+}
+HIDDEN = ("overview", "master issue")
+SEARCHES = (
+    *("q=interface", "q=move+9999", "q=12", "q=part-1%23400", "q=nothing"),
+    *("status=blocked", "status=ready&repository=part-2", "status=done&q=step", "worker=ada"),
+)
+CHANGING = {
+    **{name: PAGES[name] for name in ("overview", "master issue", "map")},
+    "search": "/search?q=title",
+}
 BARE = "Starlette and Jinja"
-PAUSE = 0.02
+PAUSE, TIMEOUT = 0.02, 90
 Asked = tuple[str, dict[str, str]]
 """An address, and headers."""
 
@@ -35,30 +53,36 @@ Asked = tuple[str, dict[str, str]]
 def run(size: Size) -> dict[str, Any]:
     rows, port = Rows(), free_port()
     with (
-        _bot(size) as (bot, url, owner),
+        _bot(size, adopted=True) as (bot, url, owner),
         Process(python("bare_page", port)),
-        httpx.Client(timeout=90, trust_env=False) as client,
+        httpx.Client(timeout=TIMEOUT, trust_env=False) as client,
     ):
-        pages = {
-            f"{page}{viewer}": (url + path, headers)
-            for viewer, headers in (("", owner), (", hidden repositories", {}))
-            for page, path in (("overview", "/"), ("master issue", MASTER))
-        }
+        pages = {name: (url + path, owner) for name, path in PAGES.items()}
+        pages |= {f"{name}, hidden repositories": (url + PAGES[name], {}) for name in HIDDEN}
         with _watched(bot, rows, "no requests"):
-            time.sleep(size.seconds / 5)
+            time.sleep(size.seconds / 2)
         for name, asked in pages.items():
             with _watched(bot, rows, f"first {name}") as measures:
                 measures["ms"] = _get(client, asked)
+        yesterday = f"{url}{MASTER}?at={int(time.time()) - 86_400}"
+        for name in ("as of", "as of, again"):
+            time.sleep(size.seconds / 5)
+            with _watched(bot, rows, name) as measures:
+                measures["ms"] = _get(client, (yesterday, owner))
+        with _watched(bot, rows, "new searches") as measures:
+            took = [_get(client, (f"{url}/search?{one}", owner)) for one in SEARCHES]
+            measures |= {"p50_ms": percentile(sorted(took), 0.5), "longest_ms": max(took)}
+        for nth, (name, path) in enumerate(CHANGING.items(), 1):
+            with _watched(bot, rows, f"a change on {name}") as measures:
+                measures["ms"] = _shown(client, (url + path, owner), bot, f"Title {nth}")
         for _ in range(size.repetitions):
             with _watched(bot, rows, "all pages in turn"):
                 _in_turn(client, pages | {BARE: (f"http://127.0.0.1:{port}/", {})}, rows, size)
-        yesterday = f"{url}{MASTER}?at={int(time.time()) - 86_400}"
-        for name in ("as of", "as of, again"):
-            with _watched(bot, rows, name) as measures:
-                measures["ms"] = _get(client, (yesterday, owner))
         seen = [
             client.get(f"{url}/index.json", headers=one).json()["masters"] for one in (owner, {})
         ]
+    with _bot(size, adopted=False) as (bot, _, _), _watched(bot, rows, "before adoption"):
+        time.sleep(size.seconds / 2)
     assert [*map(len, seen)] == [20, 15]
     return {
         "name": "dashboard",
@@ -75,7 +99,7 @@ def run(size: Size) -> dict[str, Any]:
 
 
 @contextmanager
-def _bot(size: Size) -> Iterator[tuple[Process, str, dict[str, str]]]:
+def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str, str]]]:
     """Also yields the dashboard's address, and the headers of the owner, who sees everything."""
     there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES)
     port, api = free_port(), free_port()
@@ -87,7 +111,7 @@ def _bot(size: Size) -> Iterator[tuple[Process, str, dict[str, str]]]:
                 {
                     "master_issues": masters,
                     "owners": [sandbox.SPEAKER],
-                    "adopted": [sandbox.SPEAKER],
+                    "adopted": [sandbox.SPEAKER] if adopted else [],
                 }
             )
         )
@@ -133,6 +157,20 @@ def _watched(bot: Process, rows: Rows, name: str) -> Iterator[Measures]:
 def _get(client: httpx.Client, asked: Asked) -> float:
     start = time.perf_counter()
     client.get(asked[0], headers=asked[1]).raise_for_status()
+    return (time.perf_counter() - start) * 1000
+
+
+def _shown(client: httpx.Client, asked: Asked, bot: Process, title: str) -> float:
+    """Milliseconds from a change of a title until an open page has it. It is fetched as ``live.js`` does."""
+    address, headers = asked
+    with client.stream("GET", address, headers=headers | {"accept": "text/event-stream"}) as stream:
+        end = time.monotonic() + TIMEOUT
+        lines = takewhile(lambda _: time.monotonic() < end, stream.iter_lines())
+        versions = (line for line in lines if line.startswith("data:"))
+        next(versions)
+        start = time.perf_counter()
+        bot.running.send_signal(signal.SIGUSR2)
+        next(one for one in versions if title in client.get(address, headers=headers).text)
     return (time.perf_counter() - start) * 1000
 
 

@@ -63,6 +63,9 @@ ROWS = {
     "run": {"time", "writes"},
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}
+    | {"new searches", "before adoption"}
+    | {first + page for first in ("first ", "") for page in ("board", "graph", "map", "search")}
+    | {f"a change on {page}" for page in ("overview", "master issue", "map", "search")}
     | {
         first + page + viewer
         for first in ("first ", "")

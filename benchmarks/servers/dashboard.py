@@ -1,6 +1,7 @@
 """The whole bot on the ledger of ``plans``. Work of master issues is closed or reopened all the time.
 
-SIGUSR1 prints the longest delay of the event loop since the last one, and the length of the log.
+SIGUSR1 prints the longest delay of the event loop since the last one, and the length of the log. SIGUSR2 gives
+the first master issue the next of the titles "Title 1", "Title 2", and so on.
 """
 
 import asyncio
@@ -8,7 +9,7 @@ import os
 import signal
 import sys
 from dataclasses import replace
-from itertools import cycle
+from itertools import count, cycle
 from time import perf_counter
 
 import structlog
@@ -16,11 +17,15 @@ import uvloop
 
 from benchmarks.servers.run import until_told
 from bot.app import Bot
+from bot.config.salts import salt
 from bot.config.settings import read_settings
 from bot.record import codec
 from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
+from bot.record.snapshots import ItemSnapshot
+from bot.record.text import Place, Text, salted
 from bot.running import running
+from bot.state.repo_settings import masters_in_order
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, ItemState
 
@@ -30,15 +35,33 @@ PAUSE, TICK = 0.1, 0.005
 async def _change(bot: Bot) -> None:
     work = sorted({link.source for link in bot.state.links})[::50]
     for nth, at in enumerate(cycle(work)):
-        item, home = bot.state.items[at], bot.state.repositories[at.repo]
-        closes = item.state is ItemState.OPEN
-        item = replace(
-            item, state=ItemState.CLOSED if closes else ItemState.OPEN, updated_at=wall_clock()
+        closes = bot.state.items[at].state is ItemState.OPEN
+        item = replace(bot.state.items[at], state=ItemState.CLOSED if closes else ItemState.OPEN)
+        await _write(
+            bot, item, ItemChange.CLOSED if closes else ItemChange.REOPENED, f"change:{nth}"
         )
-        source = Source(DeliveryId(str(nth)), home.installation, home.snapshot, item.author)
-        written = ItemWritten(source, item, ItemChange.CLOSED if closes else ItemChange.REOPENED)
-        await bot.agreement.append([codec.encode(Received(written), f"change:{nth}")])
         await asyncio.sleep(PAUSE)
+
+
+async def _retitle(bot: Bot) -> None:
+    asked = asyncio.Event()
+    asyncio.get_running_loop().add_signal_handler(signal.SIGUSR2, asked.set)
+    at = next(masters_in_order(bot.state))
+    for nth in count(1):
+        await asked.wait()
+        asked.clear()
+        title = salted(f"Title {nth}", salt(), Place(at.repo, at.number))
+        item = replace(bot.state.items[at], title=title.id)
+        await _write(bot, item, ItemChange.EDITED, f"title:{nth}", title)
+
+
+async def _write(
+    bot: Bot, item: ItemSnapshot, change: ItemChange, cause: str, *texts: Text
+) -> None:
+    home = bot.state.repositories[item.id.repo]
+    source = Source(DeliveryId(cause), home.installation, home.snapshot, item.author)
+    written = ItemWritten(source, replace(item, updated_at=wall_clock()), change)
+    await bot.agreement.append([codec.encode(Received(written), cause, texts)])
 
 
 async def _watch(bot: Bot) -> None:
@@ -61,7 +84,7 @@ async def serve() -> None:
         await bot.messaging.feed.current()
         while bot.state.imports or bot.state.waiting:  # noqa: ASYNC110 it has no event
             await asyncio.sleep(PAUSE)
-        for work in (replica.broken(), _change(bot), _watch(bot)):
+        for work in (replica.broken(), _change(bot), _retitle(bot), _watch(bot)):
             tasks.create_task(work)
         await asyncio.sleep(PAUSE)
         await until_told()
