@@ -113,4 +113,4 @@ def _row(item: IssueId, viewer: Viewer) -> Data:
     }
 
 
-PAGES = (Page("/search", message("Search"), "search.html", search),)
+PAGES = (Page("/search", message("Search"), "search/results.html", search),)
