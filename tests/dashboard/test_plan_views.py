@@ -165,3 +165,5 @@ def test_the_band_leads_from_today_to_both_dates() -> None:
     assert (chart["from"][:10], chart["to"][:10], chart["top"]) == ("2024-05-03", "2024-11-19", 50)
     assert chart["band"] == "77,20 95,0 100,0", "40 of 50 are done; 154, 190 and 200 days"
     assert chart["done"].split()[:: len(chart["done"].split()) - 1] == ["0,100", "77,20"]
+    scene.state.items = scene.state.items.delete(master.id)
+    assert burn_up(plan_of(scene)) is None, "in the past, parts may be known before their plan"

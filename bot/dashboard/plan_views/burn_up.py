@@ -14,7 +14,7 @@ def burn_up(plan: Plan) -> Data | None:
     """Places are in percent of the chart, from its top left corner. A plan without issues has no history."""
     audience, expected = plan.audience, plan.forecast
     state, items = audience.state, plan.picture.progress.items
-    if not items or not plan.picture.progress.total:
+    if not items or not plan.picture.progress.total or plan.master not in state.items:
         return None
     last = (audience.now or state.recorded_at) // DAY
     if not audience.open(plan.master) and not plan.picture.open:
