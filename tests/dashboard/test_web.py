@@ -207,7 +207,7 @@ def test_the_bot_runs_between_the_pages_of_a_burst(site: Site) -> None:
     assert order == ["page", "bot"] * 3
 
 
-def listen(visitor: Visitor) -> "tuple[list[bytes], asyncio.Task[None]]":
+def listen(visitor: Visitor, address: str = "/") -> "tuple[list[bytes], asyncio.Task[None]]":
     """The events of an open page, as they arrive."""
     heard: list[bytes] = []
 
@@ -216,7 +216,14 @@ def listen(visitor: Visitor) -> "tuple[list[bytes], asyncio.Task[None]]":
 
     asked = visitor.client.build_request("GET", "/", headers={"accept": "text/event-stream"})
     headers = [(name.lower(), value) for name, value in asked.headers.raw]
-    scope = {"type": "http", "method": "GET", "path": "/", "query_string": b"", "headers": headers}
+    path, _, query = address.partition("?")
+    scope = {
+        "type": "http",
+        "method": "GET",
+        "path": path,
+        "query_string": query.encode(),
+        "headers": headers,
+    }
     more = {"client": None, "server": None, "asgi": {"spec_version": "2.4"}}
     with visitor.harness._life._events.running():
         task = asyncio.create_task(visitor.dashboard(scope | more, asyncio.Future, send))

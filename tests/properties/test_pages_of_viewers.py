@@ -1,11 +1,12 @@
 """P6: two worlds that differ only in what a viewer may not see give the same status and bytes on every page.
 
 The viewer first opens the pages, which fills the caches. Then rights are removed or a repository is hidden.
+Forms and the events of open pages are compared too.
 Operators see figures of the whole installation, so their own pages are only searched for hidden names.
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from html import unescape
@@ -17,13 +18,14 @@ from urllib.parse import urldefrag, urljoin
 import pytest
 
 from bot.api.arguments import Arguments
-from bot.dashboard import plan, viewers
+from bot.dashboard import actions, plan, viewers
 from bot.dashboard.forecast import forecast
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
-from bot.dashboard.pages import activity, agents, deliveries, masters
+from bot.dashboard.pages import activity, agents, deliveries, masters, runs
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
 from bot.features.claims.tools import arguments as tools
+from bot.features.drafts.table import OPEN
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
@@ -31,6 +33,7 @@ from bot.messaging.events.record import Record
 from bot.record.policy import Agent
 from bot.vocabulary import DAY, Instant, Permission
 from tests.conftest import LONG
+from tests.dashboard.test_web import listen
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.properties.all_pages import (
@@ -55,6 +58,7 @@ SECRET = "Login forgets Geheimnis"
 LINK = re.compile(r'href="(?!/static|/sign-)([/?][^"]*)"')
 COMMENT = re.compile(r"(?<=issuecomment-)\d+|(?<=data-version=\")\w+")
 """GitHub's numbers of comments, and the digest of the twin, which has them."""
+SEARCHES = ("q=Login", "q=7", "q=work&status=blocked", "worker=insider", "label=bug")
 
 
 @dataclass(frozen=True)
@@ -157,6 +161,7 @@ class World:
             acts.RenameRepository("anna", repo, "Crypt"),
             tools.Claim(item),
             session_tools.SessionNote(item, SECRET),
+            acts.Comment(*there, "/ecos docs --summary"),
         ]
 
     def answers(self) -> Iterator[str]:
@@ -169,7 +174,10 @@ class World:
                 ahead.append(path)
             else:
                 ahead += [path, *(f"{path}?at={at}" for at in self.times if "{owner}" in page.path)]
-        visitor = self.visitor
+        ahead += [f"/search?{query}" for query in SEARCHES]
+        visitor, insider = self.visitor, Visitor(self.harness, "anna", self.dashboard)
+        for address in ahead if LONG else ():
+            insider.get(address)  # what she sees is in the caches first
         for address in ahead:
             yield (text := self.read(visitor, address))
             yield self.read(visitor, twin(address))
@@ -182,6 +190,42 @@ class World:
                 self.read(visitor, twin(link))
         self.harness.wait(MINUTE - self.harness.now % MINUTE)
 
+    def hidden_forms(self) -> Iterator[dict[str, str]]:
+        """About what is hidden, with right versions. The first is about what does not exist."""
+        repo, state = self.harness.id(CHORE).repo, self.harness.state
+        yield {"item": "gerivdb/Nothing/1", "profile": "nobody", "draft": "0", "version": "0"}
+        drafts = OPEN.of(state).items()
+        for item in sorted(state.items):
+            name = state.repositories[item.repo].snapshot.name
+            if item.repo != repo and name.name in (self.hidden.repo.name, "Crypt"):
+                draft, body = next(
+                    ((key, one.body) for key, one in drafts if one.item == item), ("", "")
+                )
+                yield {
+                    "item": f"{name}/{item.number}",
+                    "profile": "insider",
+                    "draft": draft,
+                    "version": body or "",
+                }
+
+    def posts(self) -> Iterator[str]:
+        """The answers of all forms. One about something hidden is that about nothing, and adds nothing to the log."""
+        visitor, forms = self.visitor, [*self.hidden_forms()]
+        for path in actions.ACTIONS:
+            applied = self.harness.state.applied
+            sent = [visitor.post(path, text="Yes", **form) for form in forms]
+            if (
+                len({(one.status_code, one.text) for one in sent}) > 1
+                or applied != self.harness.state.applied
+            ):
+                raise Broken(f"{path} tells what is hidden from what does not exist")
+        run = self.examples[-1]
+        own = {"item": f"gerivdb/WAZAA/{run['number']}", "profile": "coder", "text": "Yes"}
+        for path in actions.ACTIONS:
+            answer = visitor.post(path, **own)
+            yield f"{path}: {answer.status_code}\n{answer.text}"
+            yield self.read(visitor, "/runs")
+
     def read(self, visitor: Visitor, address: str) -> str:
         answer = visitor.get(address)
         assert answer.status_code < 500, address
@@ -191,8 +235,10 @@ class World:
         return f"{address}: {answer.status_code}\n{COMMENT.sub('', answer.text)}"
 
 
-def compare(worlds: tuple[World, World]) -> None:
-    for here, there in zip(*(one.answers() for one in worlds), strict=True):
+def compare(
+    worlds: tuple[World, World], answers: Callable[[World], Iterator[str]] = World.answers
+) -> None:
+    for here, there in zip(*map(answers, worlds), strict=True):
         if here != there:
             start = max(0, len(commonprefix((here, there))) - 300)  # noqa: RUF071 no paths
             raise Broken(f"{here.split()[0]}\n{here[start:][:600]}\nbut\n{there[start:][:600]}")
@@ -218,6 +264,29 @@ def test_a_viewer_learns_nothing_hidden(seed: int) -> None:
         for one in worlds:
             one.round(days=(0, 2, 16, 40, 0)[seed % 5])
         compare(worlds)
+    compare(worlds, World.posts)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(3))
+def test_no_open_page_hears_of_hidden_work(seed: int) -> None:
+    world = World(seed, 6)
+    harness = world.harness
+    harness.wait(60 * MINUTE)  # claims expire
+    shown = [path for page, path in paths(world.examples) if page.live and not page.operators]
+    shown = [path for path in (*shown, "/search?q=Login") if world.visitor.get(path).is_success]
+    heard = {path: listen(world.visitor, path)[0] for path in shown}
+    harness.wait(MINUTE - harness.now % MINUTE + 20_000)
+    end = harness.now + 39_000  # a plan's page has the current minute
+    before = {path: [*events] for path, events in heard.items()}
+    assert all(before.values())
+    world.hide(acts.OpenIssue("anna", world.hidden.repo, SECRET, f"Part of {PLAN}"))
+    harness.wait(2_000)
+    assert start(harness, "insider", SECRET, slot=9)
+    for _ in range(8):
+        world.hide(world.secret.choice(world.choices()))
+    harness.wait(end - harness.now)
+    assert heard == before
 
 
 async def counted(_: Viewer, request: Request) -> dict[str, Any]:
@@ -270,6 +339,7 @@ LEAKS: dict[str, tuple[object, str, object]] = {
         ),
     ),
     "every operator reads the log": (deliveries, "_within", lambda *_: True),
+    "a profile tells of hidden runs": (runs, "sees_profile", lambda *_: True),
     "removed rights stay": (viewers, "TRUSTED", DAY),
 }
 
@@ -283,3 +353,11 @@ def test_a_planted_leak_is_found(leak: str, monkeypatch: pytest.MonkeyPatch) -> 
 
     with pytest.raises(Broken):
         compare(parted(0))
+
+
+@pytest.mark.long
+def test_a_planted_leak_in_a_form_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(actions, "sees_profile", lambda *_: True)
+
+    with pytest.raises(Broken):
+        compare(parted(0), World.posts)

@@ -12,17 +12,20 @@ async function checkLive(page, onIssue) {
 
 async function crawl(page, paths, first) {
   const found = new Map([["/", "/"]]);
-  for (const address of found.values()) {
+  const views = ["board", "graph"].map((view) => `${first}?view=${view}`);
+  const ahead = ["/", "/search?q=the", ...views];
+  found.set("/search", ahead[1]); // a form leads there
+  for (const address of ahead) {
     await page.goto(address);
     const links = await page.locator('a[href^="/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));
     links.sort((one, other) => other.endsWith(first) - one.endsWith(first));
     for (const path of paths.filter((one) => !found.has(one))) {
       const link = links.find((one) => new RegExp(`^${path.replace(/{.*?}/g, (name) => (name.includes(":int") ? "\\d+" : "[^/]+"))}$`).test(one.split("?")[0]));
-      if (link) found.set(path, link);
+      if (link) found.set(path, link), ahead.push(link);
     }
   }
   assert.deepEqual([...found.keys()].sort(), paths.toSorted(), "no link leads to some pages");
-  return [...found.values()];
+  return ahead;
 }
 
 export default async function ({ live, plain, press, onIssue, check, checkKeyboard, master, rest: paths }) {

@@ -88,3 +88,16 @@ def test_a_reader_gets_each_line_once_while_the_log_rotates(
     written.close()
 
     assert (read, reader.new_lines()) == (lines, [])
+
+
+def test_the_end_of_a_log_has_whole_lines_also_across_a_rotation(tmp_path: Path) -> None:
+    path = tmp_path / "log"
+    assert log.end_of(path, 9) == ""
+    (tmp_path / "log.1").write_bytes(b"one\ntwo\n")
+    path.write_bytes(b"three\n")
+    assert [log.end_of(path, size) for size in (99, 10, 9, 3)] == [
+        "one\ntwo\nthree\n",
+        "two\nthree\n",
+        "three\n",
+        "ee\n",
+    ]
