@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -67,6 +68,7 @@ def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) 
         "ECOS_GITHUB_API_URL": str(github.api.base_url),
         "GH_TOKEN": github.token,
         "ECOS_PORT": str(free_port()),
+        "ECOS_DASHBOARD_PORT": str(free_port()),
     }
     user.run("init", "--owner", "gerivdb", "--master", "WAZAA#1", "--adopt", "--yes")
     policy = user.folder / "ecosystem.yml"
@@ -84,6 +86,15 @@ def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) 
     second = user.start("serve", "--poll")
     second.until(lambda: answers("Extension"))
 
+    with httpx.Client(follow_redirects=True, trust_env=False, timeout=None) as browser:
+        assert browser.get(first.said("Dashboard:")).status_code == 401, "its key has ended"
+        page = browser.get(second.said("Dashboard:"))
+        assert (page.url.query, PLAN in page.text) == (b"", True)
+        form = {
+            "csrf": re.findall('name="csrf" value="(.*?)"', page.text)[0],
+            "item": "gerivdb/WAZAA/1",
+        }
+        assert browser.post(page.url.join("/actions/stop"), data=form).status_code == 200
     assert second.stop() == 0
     assert [len(answers(target)) for target in ("DevTools", "Extension")] == [1, 1]
     assert len(github.comments(issue, ROLL_UP)) == 1
