@@ -49,7 +49,7 @@ def test_a_split_is_filed_only_as_it_was_shown(by_key: bool) -> None:
     assert site.run(site.log_calls.decide(overtaken))[1][0].failed
     assert site.filed() == []
     page = anna.html(site.page())
-    assert "Page on slow agents" in page
+    assert "<bdi>Page on slow agents</bdi>" in page
     assert anna.post(APPROVE, **form_in(page, APPROVE)).status_code == 303
     site.settle()
     assert [one.title for one in site.filed()][2:] == ["Page on slow agents"]

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from dataclasses import asdict
 from functools import cache
 from html import escape
 
@@ -14,7 +15,9 @@ from bot.dashboard.threads import in_thread
 from bot.dashboard.translation import message
 from bot.features.drafts.handlers import JUDGING
 from bot.features.drafts.quoting import is_outdated
+from bot.features.drafts.split import comment
 from bot.features.drafts.table import OPEN
+from bot.record.draft import Purpose
 from bot.vocabulary import DraftId
 
 _LAYOUT = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
@@ -41,8 +44,20 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
         "asked": iso(draft.at),
         "url": f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
         "text": text,
-        "html": await in_thread(as_html, text, audience.pages) if text else None,
         "version": draft.body if text else None,
+        **await in_thread(_shown, text or "", draft.purpose, audience.pages),
+    }
+
+
+def _shown(text: str, purpose: Purpose, pages: str) -> Data:
+    """Of a split: what made it, and the issues as the approval reads them."""
+    if purpose is not Purpose.SPLIT:
+        return {"html": as_html(text, pages), "issues": [], "unticked": []}
+    read, introduction = comment.read(text), text.partition("\n- [")[0]
+    return {
+        "html": as_html(re.sub(r"\A#.*", "", introduction), pages),
+        "issues": [asdict(one) for one in read.issues],
+        "unticked": sorted(read.unticked),
     }
 
 

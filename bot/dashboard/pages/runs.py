@@ -19,6 +19,7 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     DOLLAR,
     Attempt,
+    Booking,
     Need,
     Run,
     Use,
@@ -52,7 +53,7 @@ async def _rows(viewer: Viewer, parts: Parts, items: Iterable[IssueId]) -> list[
 async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
     state, triage = viewer.audience.state, await viewer.may(Permission.TRIAGE, item.repo)
     run, need = AGENT_RUNS.of(state)[item], need_of(item, state)
-    last = _current(run.attempts[-1], item, parts) if run.attempts else None
+    last = _current(run.attempts[-1], parts) if run.attempts else None
     at_work, workable = last is not None and last.ending is None, is_workable(item, state)
     total = run.total + Use(time=last.time, cost=last.cost or 0) if last and at_work else run.total
     how = "stopping" if at_work else "stopped"
@@ -70,6 +71,7 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
         "seconds": total.time // 1000,
         "dollars": total.cost / DOLLAR if await _sees_cost(viewer, item) else None,
         "pull_request": _pull(viewer, run),
+        "question": await question(viewer, item),
         "may_stop": triage and workable and how == "running",
         "may_release": triage and how == "stopped",
     }
@@ -79,14 +81,20 @@ async def _sees_cost(viewer: Viewer, item: IssueId) -> bool:
     return viewer.operator or await viewer.may(Permission.WRITE, item.repo)
 
 
-def _current(attempt: Attempt, item: IssueId, parts: Parts) -> Attempt:
-    """With the time and cost so far, if it runs. The log has only some of the runner's reports."""
+def _current(attempt: Attempt, parts: Parts) -> Attempt:
+    """With the time and cost so far, if it runs."""
     if attempt.ending or not (booking := booking_of(attempt.profile, attempt.token, parts.state)):
         return attempt
-    report = parts.reports.get(item)
-    if report and report.token == attempt.token and report.time >= booking.time:
-        return replace(attempt, time=report.time, cost=report.cost)
+    booking = _reported(booking, parts)
     return replace(attempt, time=booking.time, cost=booking.cost)
+
+
+def _reported(booking: Booking, parts: Parts) -> Booking:
+    """The log has only some of a runner's reports."""
+    report = parts.reports.get(booking.item)
+    if report and report.token == booking.token and report.time >= booking.time:
+        return replace(booking, time=report.time, cost=report.cost)
+    return booking
 
 
 def _result(viewer: Viewer, attempt: Attempt) -> str:
@@ -149,7 +157,9 @@ def _profile(viewer: Viewer, parts: Parts, agent: Agent) -> Data:
         owns_profile(viewer, agent, parts),
     )
     account, pause = budget.account, budget.pause
-    use = sum((one.use for one in account.running), used_today(account, budget.now))
+    use = sum(
+        (_reported(one, parts).use for one in account.running), used_today(account, budget.now)
+    )
     most = budget.limits.get("daily_dollars")
     today = {
         "seconds": use.time // 1000,
@@ -172,11 +182,10 @@ async def _run(viewer: Viewer, request: Request) -> Data:
     if (run := AGENT_RUNS.of(viewer.audience.state).get(item)) is None:
         raise NotFound(message("No runner has worked on this issue."))
     writes, report = await viewer.may(Permission.WRITE, item.repo), parts.reports.get(item)
-    attempts = [_current(one, item, parts) for one in reversed(run.attempts)]
+    attempts = [_current(one, parts) for one in reversed(run.attempts)]
     with_cost = await _sees_cost(viewer, item)
     return {
         "run": await _row(viewer, parts, item),
-        "question": await question(viewer, item),
         "attempts": [_attempt(viewer, one, with_cost=with_cost) for one in attempts],
         "output": (report.output if report else "") if writes else None,
     }
