@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
-from bot.dashboard.graphs.drawing import EDGES, NODES
-from bot.dashboard.graphs.layout import HEIGHT, WIDTH, lay_out
+from bot.dashboard.graphs.drawing import CARD, LINE, NODES
+from bot.dashboard.graphs.layout import lay_out
 from bot.lab.sandbox import acts
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
@@ -29,27 +29,27 @@ def corners(path: str) -> list[tuple[int, int]]:
 @pytest.mark.parametrize("cycles", [False, True])
 def test_nodes_are_apart_and_edges_join_them_without_crossing_one(cycles: bool) -> None:
     for seed in range(600 if LONG else 25):
-        random = Random(seed)
+        random, size = Random(seed), (CARD, LINE)[seed % 2]
         count = random.randint(2, NODES)
-        pairs = (random.sample(range(count), 2) for _ in range(random.randrange(EDGES)))
+        pairs = (random.sample(range(count), 2) for _ in range(random.randrange(2 * NODES)))
         edges = sorted({(a, b) if cycles or a > b else (b, a) for a, b in pairs})
-        layout = lay_out(edges)
+        layout = lay_out(edges, size)
         places = layout.places
 
-        assert layout == lay_out(edges), "or open pages would be updated without a change"
+        assert layout == lay_out(edges, size), "or open pages would be updated without a change"
         assert sorted(layout.paths) == edges
         for x, y in places.values():
-            assert 0 < x < layout.width - WIDTH
-            assert 0 < y < layout.height - HEIGHT
+            assert 0 < x < layout.width - size.width
+            assert 0 < y < layout.height - size.height
         for (x, y), (right, low) in combinations(places.values(), 2):
-            assert abs(x - right) > WIDTH or abs(y - low) > HEIGHT
+            assert abs(x - right) > size.width or abs(y - low) > size.height
         for (a, b), path in layout.paths.items():
             start, *bends, end = corners(path)
             touched = [
                 node
                 for x, y in (start, *bends, end)
                 for node, (left, top) in places.items()
-                if 0 <= x - left <= WIDTH and 0 <= y - top <= HEIGHT
+                if 0 <= x - left <= size.width and 0 <= y - top <= size.height
             ]
             assert touched == [a, b]
             assert cycles or start[0] < end[0]

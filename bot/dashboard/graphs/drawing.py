@@ -6,13 +6,15 @@ from itertools import accumulate
 from typing import TypeVar
 from unicodedata import east_asian_width
 
-from bot.dashboard.graphs.layout import HEIGHT, WIDTH, lay_out
+from bot.dashboard.graphs.layout import Size, lay_out
 from bot.dashboard.page import Data
 from bot.vocabulary import IssueId, RepoId
 
-NODES, EDGES = 60, 120
-NAME, TITLE = 23, 33
-"""Narrow characters that fit into the two lines of a node."""
+NODES = 60
+CARD, LINE = Size(232, 52), Size(144, 32)
+"""The node of an item, and that of a repository."""
+NAME, TITLE, REPOSITORY = 23, 33, 18
+"""Narrow characters that fit into the two lines of a card, and into a repository's node."""
 _NOT_XML = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
 Node = TypeVar("Node", bound=IssueId | RepoId)
@@ -21,14 +23,14 @@ Edges = dict[tuple[Node, Node], Data]
 
 
 def fitting(edges: Edges[Node], most: int = NODES) -> Edges[Node]:
-    """Those that fit into a graph of ``most`` nodes; earlier ones are preferred."""
+    """Those that fit into a graph of ``most`` nodes and twice as many edges; earlier ones are preferred."""
     nodes: set[Node] = set()
     found: Edges[Node] = {}
     for edge, fields in edges.items():
         if len(nodes) + sum(end not in nodes for end in edge) <= most:
             nodes.update(edge)
             found[edge] = fields
-            if len(found) == EDGES:
+            if len(found) == 2 * most:
                 break
     return found
 
@@ -37,10 +39,10 @@ def ends(edges: Mapping[tuple[Node, Node], object]) -> dict[Node, None]:
     return dict.fromkeys(end for edge in edges for end in edge)
 
 
-def drawing(edges: Edges[Node], describe: Callable[[Node], Data]) -> Data:
+def drawing(edges: Edges[Node], describe: Callable[[Node], Data], size: Size = CARD) -> Data:
     """``describe`` gives a node's ``url``, ``label`` and ``lines``. Nodes are listed from left to right."""
     first = {node: nth for nth, node in enumerate(ends(edges))}
-    layout = lay_out([(first[a], first[b]) for a, b in edges])
+    layout = lay_out([(first[a], first[b]) for a, b in edges], size)
     places = {node: layout.places[nth] for node, nth in first.items()}
     order = {node: nth for nth, node in enumerate(sorted(first, key=places.__getitem__))}
     lines = [
@@ -51,20 +53,21 @@ def drawing(edges: Edges[Node], describe: Callable[[Node], Data]) -> Data:
     ]
     return {
         "size": [layout.width, layout.height],
-        "node_size": [WIDTH, HEIGHT],
+        "node_size": [*size],
         "nodes": [describe(node) | {"at": [*places[node]]} for node in order],
         "edges": lines[::-1],  # the most important are drawn on top
     }
 
 
-def texts(name: str, title: str, suffix: str = "") -> Data:
-    """A node's ``label`` and ``lines``. The ``suffix`` of the name is never cut."""
-    short = _fitted(name.removesuffix(suffix), NAME - len(suffix)) + suffix
+def item_texts(item: Data) -> Data:
+    """A node's ``label`` and ``lines``. The number is never cut."""
+    name, title, number = item["name"], item["title"], f"#{item['number']}"
+    short = _fitted(name.removesuffix(number), NAME - len(number)) + number
     return {"label": _NOT_XML.sub(" ", f"{name} {title}"), "lines": [short, _fitted(title, TITLE)]}
 
 
-def item_texts(item: Data) -> Data:
-    return texts(item["name"], item["title"], f"#{item['number']}")
+def repository_texts(repository: Data) -> Data:
+    return {"label": repository["name"], "lines": [_fitted(repository["short"], REPOSITORY)]}
 
 
 def _fitted(text: str, most: int) -> str:

@@ -4,14 +4,23 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable
 from urllib.parse import urlencode
 
-from bot.dashboard.graphs.drawing import Edges, Node, drawing, ends, fitting, item_texts, texts
+from bot.dashboard.graphs.drawing import (
+    LINE,
+    Edges,
+    Node,
+    drawing,
+    ends,
+    fitting,
+    item_texts,
+    repository_texts,
+)
 from bot.dashboard.page import Data, Viewer
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import reached
 from bot.work.plan import progress
 
-NODES = 36
+NODES = 30
 """Fewer than in a plan's graph: repositories often depend on each other in both directions."""
 LISTED = 50
 
@@ -124,11 +133,10 @@ class Map:
             return self._repository(repo) | {"dependencies": counts[repo], "chosen": repo == chosen}
 
         def node(repo: RepoId) -> Data:
-            name = self._state.repositories[repo].snapshot.name
-            return row(repo) | texts(name.owner, name.name) | {"label": str(name)}
+            return row(repo) | repository_texts(row(repo))
 
         others = map(row, {*repos, *counts} - ends(edges).keys())
-        return drawing(edges, node) | {
+        return drawing(edges, node, LINE) | {
             "left_out": len(every) - len(edges),
             "others": sorted(
                 others, key=lambda one: (-one["dependencies"], one["name"].casefold())

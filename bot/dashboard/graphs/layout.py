@@ -3,20 +3,26 @@
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
+from typing import NamedTuple
 
 from fast_sugiyama import from_edges
 
-WIDTH, HEIGHT = 232, 52
-GAP, MARGIN = 56, 16
-"""Between two columns; around the graph."""
-COLUMN, ROW = WIDTH + GAP, HEIGHT + 14
-SHELF = 4
-"""Small connected parts are placed side by side, up to this many columns."""
+GAP, APART, MARGIN = 56, 14, 16
+"""Between two columns; between two nodes of a column; around the graph."""
+SHELF = 1_200
+"""Small connected parts are placed side by side, up to this width."""
 TIP = 8
 """The straight end of an edge, for its arrowhead."""
 
 Edge = tuple[int, int]
 Point = tuple[int, int]
+
+
+class Size(NamedTuple):
+    """Of each node."""
+
+    width: int
+    height: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,49 +43,48 @@ class Layout:
     height: int = 2 * MARGIN
 
 
-def lay_out(edges: Collection[Edge]) -> Layout:
+def lay_out(edges: Collection[Edge], size: Size) -> Layout:
     """The part with the lowest node comes first. No edge may lead from a node to itself."""
-    layout, found = Layout(), parts(edges)
+    layout, found, step = Layout(), parts(edges, size.height + APART), size.width + GAP
     spans = [1 + max(column for column, _ in one.nodes.values()) for one in found]
-    most, first, top = max([SHELF, *spans]), 0, MARGIN
+    most, first, top = max([SHELF // step, *spans]), 0, MARGIN
     for part, span in zip(found, spans, strict=True):
         if first + span > most:
             first, top = 0, layout.height + MARGIN // 2
-        left, middle = MARGIN + first * COLUMN, top + HEIGHT // 2
+        left, middle = MARGIN + first * step, top + size.height // 2
         for node, (column, y) in part.nodes.items():
-            layout.places[node] = left + column * COLUMN, top + y
-        for (a, b), route in part.routes.items():
-            shift = 0 if (b, a) not in part.routes else 5 if a < b else -5
-            points = [(left + column * COLUMN, middle + y + shift) for column, y in route]
-            layout.paths[a, b] = " ".join(_path(points))
+            layout.places[node] = left + column * step, top + y
+        for edge, route in part.routes.items():
+            points = [(left + column * step, middle + y) for column, y in route]
+            layout.paths[edge] = " ".join(_path(points, size))
         first += span
         lowest = max(y for route in part.routes.values() for _, y in route)
-        layout.width = max(layout.width, 2 * MARGIN + first * COLUMN - GAP)
-        layout.height = max(layout.height, top + lowest + HEIGHT + MARGIN)
+        layout.width = max(layout.width, 2 * MARGIN + first * step - GAP)
+        layout.height = max(layout.height, top + lowest + size.height + MARGIN)
     return layout
 
 
-def parts(edges: Collection[Edge]) -> list[Part]:
+def parts(edges: Collection[Edge], spacing: int = 100) -> list[Part]:
     """Each is laid out on its own: in one call, the library gives bends the numbers of other parts' nodes."""
     groups: list[set[int]] = []
     for edge in edges:
         joined = set(edge).union(*(one for one in groups if not one.isdisjoint(edge)))
         groups = [joined, *(one for one in groups if one.isdisjoint(edge))]
     return [
-        _part(sorted(nodes), sorted(edge for edge in edges if edge[0] in nodes))
+        _part(sorted(nodes), sorted(edge for edge in edges if edge[0] in nodes), spacing)
         for nodes in sorted(groups, key=min)
     ]
 
 
-def _part(nodes: Sequence[int], edges: Sequence[Edge]) -> Part:
+def _part(nodes: Sequence[int], edges: Sequence[Edge], spacing: int) -> Part:
     """The library numbers bends after the nodes, draws from the top down, and may reverse an edge of a cycle."""
     number = {node: nth for nth, node in enumerate(nodes)}
     once = {frozenset(edge): (number[edge[0]], number[edge[1]]) for edge in reversed(edges)}
     ((found, _, _, steps),) = from_edges(
-        sorted(once.values()), vertex_spacing=ROW, dummy_vertices=True
+        sorted(once.values()), vertex_spacing=spacing, dummy_vertices=True
     )
     least, start = min(x for _, (x, _) in found), max(y for _, (_, y) in found)
-    at = {int(one): (round((start - y) / ROW), round(x - least)) for one, (x, y) in found}
+    at = {int(one): (round((start - y) / spacing), round(x - least)) for one, (x, y) in found}
     pairs = [(int(a), int(b)) for a, b in steps or ()]
     onward, routes = dict(pairs), dict[Edge, list[Point]]()
     for chain in ([a, b] for a, b in pairs if a < len(nodes)):
@@ -90,9 +95,15 @@ def _part(nodes: Sequence[int], edges: Sequence[Edge]) -> Part:
     return Part({node: at[number[node]] for node in nodes}, {edge: routes[edge] for edge in edges})
 
 
-def _path(points: Sequence[Point]) -> Iterator[str]:
-    """It runs straight through the columns and bends between them. In a cycle it may lead to the left."""
-    sign, side = (1, WIDTH) if points[0][0] < points[-1][0] else (-1, 0)
+def _path(points: Sequence[Point], size: Size) -> Iterator[str]:
+    """It runs straight through the columns and bends between them.
+
+    In a cycle it may lead to the left. Then it runs lower, or its arrowhead would seem to belong to another edge.
+    """
+    sign, side = 1, size.width
+    if points[-1][0] < points[0][0]:
+        sign, side, ends = -1, 0, (0, len(points) - 1)
+        points = [(x, y + (11 if nth in ends else 4)) for nth, (x, y) in enumerate(points)]
     yield f"M{points[0][0] + side} {points[0][1]}"
     for nth, ((x, y), (_, to)) in enumerate(pairwise(points)):
         start = x + side

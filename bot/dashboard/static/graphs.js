@@ -2,7 +2,7 @@
 "use strict";
 
 (() => {
-  const READABLE = 0.7; // of the natural size: a graph does not open smaller
+  const READABLE = 0.6; // of the natural size: a graph does not open smaller
   const ARROWS = { ArrowLeft: [1, 0], ArrowRight: [-1, 0], ArrowUp: [0, 1], ArrowDown: [0, -1] };
   const known = new WeakSet();
 
