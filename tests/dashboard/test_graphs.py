@@ -75,6 +75,7 @@ def test_a_plan_draws_its_dependencies_and_lists_the_rest() -> None:
         (31, "waits", 33, True),
         (33, "waits", 34, True),
     }
+    assert arrows(harness, "?q=34") == {(33, "waits", 34, True)}
     assert "n1 --> n0" in "".join(harness.shown("WAZAA#29")), "the roll-up names what waits first"
 
     for item in ("WAZAA#35", "WAZAA#31"):

@@ -11,9 +11,9 @@ from bot.dashboard.page import Data
 from bot.vocabulary import IssueId, RepoId
 
 NODES = 60
-CARD, LINE = Size(232, 52), Size(144, 32)
+CARD, LINE = Size(232, 52, 56), Size(132, 32, 44)
 """The node of an item, and that of a repository."""
-NAME, TITLE, REPOSITORY = 23, 33, 18
+NAME, TITLE, REPOSITORY = 23, 33, 17
 """Narrow characters that fit into the two lines of a card, and into a repository's node."""
 _NOT_XML = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
@@ -53,7 +53,7 @@ def drawing(edges: Edges[Node], describe: Callable[[Node], Data], size: Size = C
     ]
     return {
         "size": [layout.width, layout.height],
-        "node_size": [*size],
+        "node_size": [size.width, size.height],
         "nodes": [describe(node) | {"at": [*places[node]]} for node in order],
         "edges": lines[::-1],  # the most important are drawn on top
     }

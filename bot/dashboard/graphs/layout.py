@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from fast_sugiyama import from_edges
 
-GAP, APART, MARGIN = 56, 14, 16
-"""Between two columns; between two nodes of a column; around the graph."""
+APART, MARGIN = 14, 16
+"""Between two nodes of a column; around the graph."""
 SHELF = 1_200
 """Small connected parts are placed side by side, up to this width."""
 TIP = 8
@@ -19,10 +19,11 @@ Point = tuple[int, int]
 
 
 class Size(NamedTuple):
-    """Of each node."""
+    """Of each node, and the ``gap`` between two columns."""
 
     width: int
     height: int
+    gap: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +46,7 @@ class Layout:
 
 def lay_out(edges: Collection[Edge], size: Size) -> Layout:
     """The part with the lowest node comes first. No edge may lead from a node to itself."""
-    layout, found, step = Layout(), parts(edges, size.height + APART), size.width + GAP
+    layout, found, step = Layout(), parts(edges, size.height + APART), size.width + size.gap
     spans = [1 + max(column for column, _ in one.nodes.values()) for one in found]
     most, first, top = max([SHELF // step, *spans]), 0, MARGIN
     for part, span in zip(found, spans, strict=True):
@@ -59,7 +60,7 @@ def lay_out(edges: Collection[Edge], size: Size) -> Layout:
             layout.paths[edge] = " ".join(_path(points, size))
         first += span
         lowest = max(y for route in part.routes.values() for _, y in route)
-        layout.width = max(layout.width, 2 * MARGIN + first * step - GAP)
+        layout.width = max(layout.width, 2 * MARGIN + first * step - size.gap)
         layout.height = max(layout.height, top + lowest + size.height + MARGIN)
     return layout
 
@@ -107,7 +108,7 @@ def _path(points: Sequence[Point], size: Size) -> Iterator[str]:
     yield f"M{points[0][0] + side} {points[0][1]}"
     for nth, ((x, y), (_, to)) in enumerate(pairwise(points)):
         start = x + side
-        end = start + sign * (GAP - TIP)
+        end = start + sign * (size.gap - TIP)
         if nth:
             yield f"H{start}"
         yield f"C{(start + end) // 2} {y} {(start + end) // 2} {to} {end} {to}"

@@ -1,6 +1,7 @@
 """The graph of a plan: the items that have a dependency, and a list of the others."""
 
 from collections.abc import Callable, Sequence
+from functools import cache
 from itertools import chain, pairwise
 from urllib.parse import urlencode
 
@@ -20,23 +21,23 @@ _ORDER = {status: nth for nth, status in enumerate(reversed(Status))}
 def graph(plan: Plan, query: dict[str, str], keep: Callable[[IssueId], bool] | None = None) -> Data:
     """Items that fail the filter ``keep`` are drawn only beside one that passes. ``query`` is kept in links."""
     work, path = plan.audience.work, critical_path(plan.master, plan.audience)
-    items = dict.fromkeys(filter(keep, plan.status))
+    passes = cache(keep or (lambda _: True))
     waits, met = (
-        {edge: fields for edge, fields in edges.items() if not items.keys().isdisjoint(edge)}
+        {edge: fields for edge, fields in edges.items() if any(map(passes, edge))}
         for edges in _dependencies(plan, path)
     )
     edges = fitting(waits)
     if len(edges) == len(waits) and len(ends(edges)) <= WITH_DONE:
         edges = fitting(waits | met, WITH_DONE)
     drawn, waiting = ends(edges), ends(waits)
-    others = [one for one in items if one not in drawn and one not in waiting]
+    others = [one for one in plan.status if one not in drawn and one not in waiting and passes(one)]
     others.sort(key=lambda one: _ORDER[work.status(one)])
 
     def node(item: IssueId) -> Data:
         row = plan.row(item, drawn)
         found = item_texts(row["item"])
         found["lines"].append(row["work_status"])
-        faint = keep is not None and not keep(item)
+        faint = not passes(item)
         marks = {"critical": item in path, "faint": faint, "count": 1, "url": row["item"]["url"]}
         return row | found | marks
 
@@ -53,9 +54,8 @@ def graph(plan: Plan, query: dict[str, str], keep: Callable[[IssueId], bool] | N
 def _dependencies(plan: Plan, path: Sequence[IssueId]) -> tuple[Edges[IssueId], Edges[IssueId]]:
     """Those that hold work up, the critical path first; and those that are done."""
     work = plan.audience.work
-    waits: Edges[IssueId] = {
-        edge: {"kind": "part", "critical": True} for edge in pairwise(path)
-    }  # on this path an item also waits for its parts
+    # On this path an item also waits for its parts.
+    waits: Edges[IssueId] = {edge: {"kind": "part", "critical": True} for edge in pairwise(path)}
     met: Edges[IssueId] = {}
     for item in dict.fromkeys(chain(path, plan.status)):
         for one in work.blockers(item):

@@ -10,9 +10,8 @@
     const frame = figure.querySelector(".drawing");
     const sheet = frame.firstElementChild;
     const graph = sheet.firstElementChild;
-    const { width, height } = graph.viewBox.baseVal;
-    const fit = Math.min(1, frame.clientWidth / width, frame.clientHeight / height);
-    const scale = fit < READABLE ? 0.85 / fit : 1;
+    const fit = () => Math.min(1, frame.clientWidth / graph.viewBox.baseVal.width, frame.clientHeight / graph.viewBox.baseVal.height);
+    const scale = fit() < READABLE ? 0.85 / fit() : 1;
     // Start at the chosen node, or at the beginning of the critical path.
     const [x, y] = scale > 1 ? toCentre(graph.querySelector(".strong") ?? graph.querySelector(".node")) : [0, 0];
     const view = Panzoom(sheet, {
@@ -20,11 +19,14 @@
       cursor: "grab",
       overflow: "clip", // or the browser scrolls to a link that gets the focus
       minScale: 1,
-      maxScale: Math.max(4, 2 / fit),
+      maxScale: 2.5 / fit(),
       startScale: scale,
       startX: x,
       startY: y,
     });
+
+    // An update may change the size of the graph.
+    for (const type of ["pointerenter", "focusin"]) figure.addEventListener(type, () => view.setOptions({ maxScale: 2.5 / fit() }));
 
     function toCentre(node) {
       const [outer, inner] = [frame, node].map((one) => one.getBoundingClientRect());
