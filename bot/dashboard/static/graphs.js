@@ -12,8 +12,9 @@
     const graph = sheet.firstElementChild;
     const fit = () => Math.min(1, frame.clientWidth / graph.viewBox.baseVal.width, frame.clientHeight / graph.viewBox.baseVal.height);
     const scale = fit() < READABLE ? 0.85 / fit() : 1;
-    // Start at the chosen node, or at the beginning of the critical path.
+    // Start at the chosen node, or at the beginning of the critical path, but not beyond the graph's border.
     const [x, y] = scale > 1 ? toCentre(graph.querySelector(".strong") ?? graph.querySelector(".node")) : [0, 0];
+    const within = (shift, drawn, shown) => Math.sign(shift) * Math.min(Math.abs(shift), Math.max(0, drawn * fit() - shown / scale) / 2);
     const view = Panzoom(sheet, {
       contain: "outside",
       cursor: "grab",
@@ -21,8 +22,8 @@
       minScale: 1,
       maxScale: 2.5 / fit(),
       startScale: scale,
-      startX: x,
-      startY: y,
+      startX: within(x, graph.viewBox.baseVal.width, frame.clientWidth),
+      startY: within(y, graph.viewBox.baseVal.height, frame.clientHeight),
     });
 
     // An update may change the size of the graph.
