@@ -143,6 +143,7 @@ PAGES = (
     "/agents",
     "/deliveries",
     "/deliveries/{cause}",
+    "/map",
     "/masters/gerivdb/WAZAA/29",
     "/masters/gerivdb/WAZAA/29/work",
     "/queues",

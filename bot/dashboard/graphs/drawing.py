@@ -13,7 +13,7 @@ from bot.vocabulary import IssueId, RepoId
 NODES = 60
 CARD, LINE = Size(232, 52, 56), Size(132, 32, 44)
 """The node of an item, and that of a repository."""
-NAME, TITLE, REPOSITORY = 23, 33, 17
+NAME, TITLE, REPOSITORY = 23, 31, 17
 """Narrow characters that fit into the two lines of a card, and into a repository's node."""
 _NOT_XML = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
