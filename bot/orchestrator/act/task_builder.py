@@ -5,7 +5,6 @@ The text is rendered from the current state, as late as possible, since what may
 
 from collections.abc import Mapping
 from dataclasses import replace
-from functools import partial
 from operator import is_
 
 from bot.github.limits import MINUTE
@@ -95,9 +94,8 @@ async def worded(task: Task, context: Context, inputs: Mapping[Message, object])
     audience = Audience(state, context.words, context.pages, where, context.now, prepared=inputs)
     if not (isinstance(task.action, Refresh) and context.is_slow(item)):
         return _worded(task, audience)
-    audience = replace(audience, words=context.history.text)
-    task = await context.rendered(partial(_worded, task, audience))
-    return task if all(map(is_, setting(state), setting(context.state))) else None
+    rendered = await context.rendered(lambda words: _worded(task, replace(audience, words=words)))
+    return rendered if all(map(is_, setting(state), setting(context.state))) else None
 
 
 def _worded(task: Task, audience: Audience) -> Task:

@@ -340,9 +340,10 @@ class Context:
         """Whether texts for ``item`` must be rendered off the event loop. A proposal reads all links."""
         return len(self.state.links) >= MANY_LINKS and item in masters(self.state)
 
-    async def rendered(self, render: Callable[[], Result]) -> Result:
-        """One at a time, since each further thread delays the event loop. ``render`` must not use :attr:`words`."""
-        return await asyncio.get_running_loop().run_in_executor(self._renderer, render)
+    async def rendered(self, render: Callable[[Callable[[TextId], str | None]], Result]) -> Result:
+        """In one thread for all, since each further one delays the event loop. ``render`` gets a reader of texts."""
+        with self.words.lent() as words:
+            return await asyncio.get_running_loop().run_in_executor(self._renderer, render, words)
 
     def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         return self._ports.log.tail(after)

@@ -1,6 +1,7 @@
 """Keeps recent texts in memory: those of a webhook are needed right after it is committed."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from itertools import islice
 
 from bot.record.text import Text
@@ -29,6 +30,15 @@ class TextCache:
             if kept is not None:
                 self._keep(text, kept)
         return kept
+
+    @contextmanager
+    def lent(self) -> Iterator[Callable[[TextId], str | None]]:
+        """A reader for another thread. What it reads is kept at the end, unless texts were erased meanwhile."""
+        read, forgotten = dict[TextId, str | None](), self.forgotten
+        yield lambda text: self._kept.get(text) or read.setdefault(text, self._read(text))
+        for text, content in read.items() if forgotten == self.forgotten else ():
+            if content and text not in self._kept:
+                self._keep(text, content)
 
     def keep(self, texts: Iterable[Text]) -> None:
         """Keep texts that are on their way into the side table."""

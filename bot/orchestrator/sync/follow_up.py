@@ -4,8 +4,8 @@ A decision reads only the items near its event. This worker reads the whole stat
 whose status may have changed. It asks about all items at the start of a term and once a day, so it loses nothing.
 """
 
-import dataclasses
 from collections.abc import Callable, Collection, Iterable, Iterator
+from dataclasses import replace
 from functools import cache, partial
 from operator import is_
 
@@ -145,8 +145,9 @@ class FollowUps(FeatureWorker):
         if item in audience.work.masters:  # with a model of its own, to learn what it depends on
             audience = self._audience(audience.state, item.repo)
             if context.is_slow(item):
-                audience = dataclasses.replace(audience, words=context.history.text)
-                return await context.rendered(lambda: [*self._due(item, since, audience)])
+                return await context.rendered(
+                    lambda words: [*self._due(item, since, replace(audience, words=words))]
+                )
         return self._due(item, since, audience)
 
     def _due(self, item: IssueId, since: Index | None, audience: Audience) -> Iterator[Inbound]:
