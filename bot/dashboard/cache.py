@@ -15,6 +15,7 @@ import structlog
 
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
+from bot.dashboard.titles import Titles
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
@@ -56,7 +57,7 @@ class Cache:
     """``renewals`` counts the results that were replaced in the background: open pages must look again."""
 
     def __init__(self, parts: Parts) -> None:
-        self._parts = parts
+        self._parts, self._titles = parts, parts.kept(Titles)
         self._slots: defaultdict[str, dict[Hashable, _Slot]] = defaultdict(dict)
         self._jobs, self._turn = Jobs[_Result](at_once=2), asyncio.Lock()
         self._oldest = Index(0)
@@ -103,14 +104,16 @@ class Cache:
         return abs(self._parts.now() - lacks_since) < result.rest + RENEWAL
 
     def _erased(self, result: _Result) -> bool:
-        return len(self._parts.ledger.texts(result.texts)) < len(result.texts)
+        erased = result.texts - self._parts.ledger.texts(result.texts).keys()
+        self._titles.forget(erased)
+        return bool(erased)
 
     async def _compute(self, slot: _Slot, viewer: Viewer, compute: Compute) -> _Result:
         texts: dict[TextId, str | None] = {}
 
         def words(text: TextId) -> str | None:
             if text not in texts:
-                texts[text] = viewer.audience.words(text)
+                texts[text] = self._titles.known(text) or viewer.audience.words(text)
             return texts[text]
 
         audience = replace(viewer.audience, words=words, titled=set())

@@ -3,6 +3,7 @@
 import asyncio
 import hmac
 import os
+import sys
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -21,6 +22,8 @@ from bot.dashboard.web import Dashboard
 from bot.system.supervisor import Supervisor
 
 WARMING = "dashboard cache"
+SWITCH = 0.001
+"""Seconds that the event loop waits for the GIL, after each query and system call, while a page is computed."""
 
 
 @asynccontextmanager
@@ -46,6 +49,7 @@ async def serving(
             if shared and isinstance(parts.group, GroupService)
             else server.serve(sockets=[listening]),
         )
+        sys.setswitchinterval(SWITCH)
         supervisor.keep(WARMING, Warming(own, dashboard.parts))
         try:
             yield own.url or url_of(listening).replace("//0.0.0.0", "//127.0.0.1")

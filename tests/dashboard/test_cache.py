@@ -7,7 +7,8 @@ import pytest
 
 from bot.dashboard import cache, warming
 from bot.dashboard.page import Data, Page, Request, Viewer
-from bot.dashboard.pages import home, search
+from bot.dashboard.pages import home
+from bot.dashboard.titles import Titles
 from bot.lab.sandbox import acts
 from tests.dashboard.test_masters import PAGE
 from tests.dashboard.test_web import listen
@@ -125,6 +126,6 @@ def test_the_first_visitor_finds_the_work_done(
     anna = Visitor(large, "anna")
     large.run(warming.Warming(SETTINGS, anna.dashboard.parts).look())
     monkeypatch.setattr(home, "_overview", None)
-    monkeypatch.setattr(search.Titles, "_read", None)
+    monkeypatch.setattr(Titles, "_read", None)
     assert not is_closed(anna)
     assert anna.json("/search?q=chore")["rows"]

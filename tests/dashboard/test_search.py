@@ -90,4 +90,5 @@ def test_what_is_hidden_or_erased_is_not_found(harness: AgentHarness) -> None:
     title = harness.state.items[harness.id("FLUENCE#20")].title
     with pytest.MonkeyPatch.context() as erasing:
         erasing.delitem(harness.history._texts, title)
+        assert "cœur" not in visitor.html("/search?repository=FLUENCE")
         assert found(visitor, q="coeur") == ["WAZAA#32"]

@@ -1,51 +1,23 @@
 """Finds items in all repositories: those named by their number first, then the open ones, the last changed first."""
 
 import heapq
-import threading
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 from itertools import islice
 from urllib.parse import urlencode
 
 from bot.dashboard.cache import Cache
-from bot.dashboard.filters import Filters, Term, searchable
-from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
+from bot.dashboard.filters import Filters, Term
+from bot.dashboard.page import Data, Page, Request, Viewer, iso
 from bot.dashboard.paging import ROWS, number
+from bot.dashboard.titles import Titles
 from bot.dashboard.translation import message
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.claims import taken
-from bot.vocabulary import IssueId, ItemKind, ItemState, TextId
+from bot.vocabulary import IssueId, ItemKind, ItemState
 
-BATCH = 500
-"""Titles that are read at once. The bot cannot read the ledger meanwhile."""
 _Titled = Iterable[tuple[ItemSnapshot, str]]
-
-
-class Titles:
-    """All titles, as :func:`searchable` makes them. One may have been erased since it was read. Use it in a thread."""
-
-    def __init__(self, parts: Parts) -> None:
-        self._parts, self._lock = parts, threading.Lock()
-        self._known: dict[TextId, str] = {}
-
-    def of(self, items: Sequence[ItemSnapshot]) -> list[str]:
-        with self._lock:
-            try:
-                return [self._known[one.title] for one in items]
-            except KeyError:
-                self._read(items)
-                return [self._known[one.title] for one in items]
-
-    def _read(self, items: Sequence[ItemSnapshot]) -> None:
-        known, current = self._known, self._parts.state.items
-        if len(known) > 1.1 * len(current):
-            kept = (one.title for one in current.values())
-            known = self._known = {one: known[one] for one in kept if one in known}
-        missing = [one.title for one in items if one.title not in known]
-        for start in range(0, len(missing), BATCH):
-            texts = self._parts.ledger.texts(batch := missing[start : start + BATCH])
-            known.update((one, searchable(texts.get(one, ""))) for one in batch)
 
 
 async def search(viewer: Viewer, request: Request) -> Data:
@@ -76,7 +48,7 @@ def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[Is
     state, named = viewer.audience.state, set[IssueId]()
     items = filters.candidates(state)
     if terms := filters.terms(state):
-        pairs: _Titled = zip(items, titles.of(items), strict=True)
+        pairs: _Titled = zip(items, titles.searchable(items), strict=True)
         for term in terms:
             named |= term.names
             pairs = _having(pairs, term)

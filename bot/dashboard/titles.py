@@ -1,0 +1,50 @@
+"""The titles that searches have read, in memory. Other pages use them too: beside a busy thread, each query is slow."""
+
+import threading
+from collections.abc import Iterable, Sequence
+
+from bot.dashboard.filters import searchable
+from bot.dashboard.page import Parts
+from bot.record.snapshots import ItemSnapshot
+from bot.vocabulary import TextId
+
+BATCH = 500
+"""Titles that are read at once. The bot cannot read the ledger meanwhile."""
+
+
+class Titles:
+    """A title may have been erased since it was read. The cache checks those that a page has used."""
+
+    def __init__(self, parts: Parts) -> None:
+        self._parts, self._lock = parts, threading.Lock()
+        self._plain: dict[TextId, str] = {}
+        self._searchable: dict[TextId, str] = {}
+
+    def known(self, text: TextId) -> str | None:
+        return self._plain.get(text)
+
+    def forget(self, texts: Iterable[TextId]) -> None:
+        for one in texts:
+            if self._plain.pop(one, None) is not None:
+                self._searchable[one] = ""
+
+    def searchable(self, items: Sequence[ItemSnapshot]) -> list[str]:
+        """One for each item. Call it in a thread."""
+        with self._lock:
+            try:
+                return [self._searchable[one.title] for one in items]
+            except KeyError:
+                self._read(items)
+                return [self._searchable[one.title] for one in items]
+
+    def _read(self, items: Sequence[ItemSnapshot]) -> None:
+        current = self._parts.state.items
+        if len(self._searchable) > 1.1 * len(current):
+            for old in self._searchable.keys() - {one.title for one in current.values()}:
+                del self._searchable[old]
+                self._plain.pop(old, None)
+        missing = [one.title for one in items if one.title not in self._searchable]
+        for start in range(0, len(missing), BATCH):
+            texts = self._parts.ledger.texts(batch := missing[start : start + BATCH])
+            self._plain.update(texts)
+            self._searchable.update((one, searchable(texts.get(one, ""))) for one in batch)
