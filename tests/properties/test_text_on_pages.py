@@ -127,7 +127,7 @@ def test_hostile_text_stays_text(text: str) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize(
     "template",
-    ["graph.svg", "session.html", "delivery.html", "agents.html", "run.html", "draft.html"],
+    ["graphs.html", "session.html", "delivery.html", "agents.html", "run.html", "draft.html"],
 )
 def test_a_template_that_does_not_escape_is_found(
     template: str, monkeypatch: pytest.MonkeyPatch
