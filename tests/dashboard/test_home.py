@@ -34,7 +34,7 @@ def ask(harness: AgentHarness, item: str, question: str) -> None:
 def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = AgentHarness(replace(policy(language="fr"), agents=AGENTS))
     harness.act(acts.OpenPull("anna", WAZAA, "Newer, but later", "Depends on #30"))
-    harness.open("anna", "WAZAA", "Left behind", "Depends on #32")
+    harness.act(acts.OpenPull("anna", WAZAA, "Left behind", ""))
     harness.act(acts.OpenPull("anna", WAZAA, "Given up", ""))
     harness.rewrite("anna", "WAZAA#33", "Depends on #34")
     harness.does(acts.CloseIssue, "anna", "WAZAA#34")

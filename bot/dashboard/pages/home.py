@@ -71,7 +71,7 @@ def _overview(viewer: Viewer) -> Data:
     return {
         "attention": [signal_row(one.signal, viewer, one.more) for one in brief(found)],
         "questions": _listed([one.item for one in asked[:LISTED]], len(asked)),
-        "reviews": _reviews(viewer, planned),
+        "reviews": _reviews(viewer, planned, {one.item for one in dropped}),
         "drafts": _listed([one | {"text": None} for one in waiting[:LISTED]], len(waiting)),
         "dropped": _listed([signal_row(one, viewer) for one in dropped[:LISTED]], len(dropped)),
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
@@ -100,7 +100,7 @@ def _is_run(item: IssueId, state: State) -> bool:
     return bool(run and run.attempts and run.attempts[-1].ending is None)
 
 
-def _reviews(viewer: Viewer, planned: set[IssueId]) -> Data:
+def _reviews(viewer: Viewer, planned: set[IssueId], listed_elsewhere: set[IssueId]) -> Data:
     """In merge order. Where that leaves a choice: those of agents, those for a plan, people's, the newest."""
     audience, state = viewer.audience, viewer.audience.state
 
@@ -110,7 +110,7 @@ def _reviews(viewer: Viewer, planned: set[IssueId]) -> Data:
         return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
 
     opened = (one.id for one in state.items.values() if one.is_open_pull)
-    pulls = {one for one in opened if _awaits_review(one, audience)}
+    pulls = {one for one in opened if _awaits_review(one, audience)} - listed_elsewhere
     order = order_of(heapq.nsmallest(LISTED, pulls, key=rank), audience, rank)
     steps = [one for one in (*order.free, *order.stopped) if one.item in pulls]
     return _listed([_review(one, viewer) for one in steps[:LISTED]], len(pulls))
