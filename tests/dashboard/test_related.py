@@ -7,7 +7,7 @@ from bot.lab.sandbox import acts
 from bot.record.link import Link
 from bot.record.payload import Erased, Received
 from bot.vocabulary import Relation, RepoName
-from tests.dashboard.visitor import Visitor
+from tests.dashboard.visitor import Visitor, with_key
 from tests.features.claims.harness import AgentHarness
 
 PAGE = "/related"
@@ -62,6 +62,12 @@ def test_accepting_links_in_the_name_of_somebody_with_triage_at_one_end(
     assert Visitor(harness).json("/suggestions")["record"]["accepted"] == 1
     harness.says("anna", "FLUENCE#21", "/ecos why")
     assert "tom" in harness.said("FLUENCE#21")[-1]
+
+
+@pytest.mark.long
+def test_the_key_links_as_the_operator(harness: AgentHarness) -> None:
+    assert with_key(harness).post(PAGE, pair=PAIR, verdict="duplicate").status_code == 303
+    assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.links()
 
 
 def test_the_decision_checks_rights_itself(harness: AgentHarness) -> None:

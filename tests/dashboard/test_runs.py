@@ -18,7 +18,7 @@ from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, form_in, parts_of, with_key
 from tests.features.claims.harness import AgentHarness
 from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
-from tests.replica.harness import policy
+from tests.replica.harness import place, policy
 
 long = pytest.mark.long
 
@@ -114,6 +114,8 @@ def test_an_answer_reaches_the_agent_and_the_issue() -> None:
     answer = harness.call("terminal", tools.Context(harness.issue))["questions"][1]
     assert (answer["by"], answer["text"]) == ("tom", "Use SQLite\n/ecos stop")
     assert harness.job().attempt == 2
+    harness.does(acts.TransferIssue, "anna", harness.issue, place("FLUENCE#1").repo)
+    assert answer in harness.call("terminal", tools.Context("FLUENCE#21"))["questions"]
 
 
 @long

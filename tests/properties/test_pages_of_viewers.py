@@ -304,7 +304,7 @@ async def found(viewer: Viewer, request: Request) -> dict[str, Any]:
 def everything(audience: Any) -> Any:
     state = audience.state.branch()
     state.items, state.links, state.links_of = (
-        one._whole for one in (state.items, state.links, state.links_of)
+        getattr(one, "_whole", one) for one in (state.items, state.links, state.links_of)
     )
     for item in state.items:
         state.repositories = state.repositories.set(

@@ -22,7 +22,7 @@ from bot.state.feature_tables.claims import (
     Stage,
     marked,
 )
-from bot.state.feature_tables.holds import QUESTIONS, RELEASES
+from bot.state.feature_tables.holds import QUESTIONS, RELEASES, Question
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -227,8 +227,13 @@ def _copy(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
     if copied:
         NOTES.put(branch, fact.item, copied, index)
     if questions := QUESTIONS.of(branch).get(fact.item):
-        moved = (replace(asked, text=copies.get(asked.text, asked.text)) for asked in questions)
-        QUESTIONS.put(branch, fact.item, tuple(moved), index)
+        QUESTIONS.put(branch, fact.item, tuple(_copied(one, copies) for one in questions), index)
+
+
+def _copied(asked: Question, copies: dict[TextId, TextId]) -> Question:
+    if (answer := asked.answer) and answer.text in copies:
+        answer = replace(answer, text=copies[answer.text])
+    return replace(asked, text=copies.get(asked.text, asked.text), answer=answer)
 
 
 def _mark(branch: State, fact: MarksObserved, index: Index, now: Instant) -> None:

@@ -23,8 +23,10 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     if not isinstance(moved, ItemTransferred) or moved.to is None:
         return (), ()
     notes = [note.text for note in NOTES.of(asked.state).get(moved.item, ())]
-    questions = [question.text for question in QUESTIONS.of(asked.state).get(moved.item, ())]
-    if not (texts := (*notes, *questions)):
+    questions = QUESTIONS.of(asked.state).get(moved.item, ())
+    answers = filter(None, (question.answer for question in questions))
+    of_forms = [one.text for one in answers if one.text and one.comment is None]
+    if not (texts := (*notes, *(question.text for question in questions), *of_forms)):
         return (), ()
     words, to = (await asking.look(TextRequest(texts, (), grammar()))).contents, moved.to.id
     copies = {one: salted(words[one], asked.salt(), Place(to.repo, to.number)) for one in words}
