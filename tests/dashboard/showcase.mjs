@@ -14,7 +14,7 @@ page.setDefaultTimeout(300_000);
 const SCREENS = {
   plan: [plan, "Progress of", "Without an issue"],
   gate: [gate, "Waits for FLUENCE#47", "Merging is blocked"],
-  draft: [draft, "Plan and work disagree", "discards it"],
+  draft: [draft, "the box does not fit work", "discards it"],
   dashboard: [dashboard, "Needs you", "likely by"],
 };
 
@@ -43,7 +43,7 @@ async function picture(name, address, { part, colorScheme = "light", width = 110
 
 try {
   await page.goto(draft);
-  await page.getByText("Plan and work disagree").first().waitFor(); // the last page to be ready
+  await page.getByText("the box does not fit work").first().waitFor(); // the last page to be ready
   for (const width of [1280, 375]) {
     for (const [name, screen] of Object.entries(SCREENS)) await checkScreen(name, width, screen);
   }
