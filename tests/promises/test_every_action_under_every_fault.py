@@ -206,7 +206,9 @@ def an_undone_part(stage: Stage) -> Task:
     stage.do(a_part(stage))
     (new,) = (one for one in stage.world.store.issues.values() if one.title == "New")
     action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
-    return stage.task(action, plan=Filed(new.at.number, "New"), text=TEXT)
+    return stage.task(
+        action, plan=Filed(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT
+    )
 
 
 def new_issues(stage: Stage) -> int:
