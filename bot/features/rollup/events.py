@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 
 from bot.state.events import Change, EventSource, Transition
+from bot.state.feature_tables.plans import ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import work_step
 from bot.work.plan import Progress, is_pull, progress
@@ -46,16 +47,25 @@ def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
     def counted(*more: RepoId) -> Progress:
         return progress(plan, Work(state, (known - hidden).union(more, (plan.repo,)).__contains__))
 
-    common = counted() if hidden else found
-    done, total = Counter({plan.repo: 0}), Counter({plan.repo: 0})
+    apart = not hidden or _is_apart(plan, work)
+    common = found if apart else counted()
+    done, total = (Counter(dict.fromkeys((plan.repo, *hidden), 0)) for _ in range(2))
     for piece in common.pieces:
         home = piece.items[0].repo if piece.items else plan.repo
         done[home] += piece.end is Status.DONE
         total[home] += piece.end is not Status.DROPPED
-    for repo in hidden:
+    for repo in () if apart else hidden:
         found = counted(repo)
         done[repo], total[repo] = found.done - common.done, found.total - common.total
     return {"done": done, "total": total}
+
+
+def _is_apart(plan: IssueId, work: Work) -> bool:
+    """Whether each piece depends on its own repository alone. Then one count serves all readers."""
+    if plan in ENTRIES.of(work.state):
+        return False
+    nears = ((item.repo, work.near(item)) for item in work.consulted)
+    return all(one.repo == repo for repo, near in nears for one in (*near.originals, *near.closes))
 
 
 EVENTS = (EventSource((PROGRESSED,), _progressed),)

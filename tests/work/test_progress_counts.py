@@ -1,0 +1,34 @@
+"""The event of a plan's progress counts once for all readers only where that gives the same numbers."""
+
+import pytest
+
+from bot.features.rollup import events
+from bot.lab.sandbox import acts
+from bot.work.status import for_readers
+from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import place
+
+PULL = "Part of gerivdb/WAZAA#29\n\nCloses gerivdb/Vault#7"
+
+
+@pytest.mark.parametrize("listed", [False, True])
+def test_one_count_equals_those_for_each_hidden_repository(
+    listed: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    harness = AgentHarness()
+    plan = harness.id("WAZAA#29")
+
+    def check() -> None:
+        harness.settle()
+        counts = events._counts(plan, for_readers(harness.state, None))
+        with monkeypatch.context() as slow:
+            slow.setattr(events, "_is_apart", lambda *_: False)
+            assert counts == events._counts(plan, for_readers(harness.state, None))
+
+    if listed:
+        harness.rewrite("anna", "WAZAA#29", "- [ ] gerivdb/Vault#7")
+    for part in ("WAZAA#31", "Vault#7"):
+        harness.says("anna", part, "Part of gerivdb/WAZAA#29")
+    check()
+    harness.act(acts.OpenPull("anna", place("WAZAA#29").repo, "Fix", PULL))
+    check()
