@@ -23,7 +23,7 @@ from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 from bot.work.changes import affected, changed, setting, shape, shown, touched
-from bot.work.status import for_readers
+from bot.work.status import Work, for_readers
 
 PREFIX = "follow-up"
 MANY, PAUSE = 100, Duration(1_000)
@@ -50,7 +50,7 @@ class FollowUps(FeatureWorker):
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._seen: State | None = None
-        self._day = 0
+        self._day, self._looking = 0, False
         self._touched: dict[IssueId, Index] = {}
         self._dirty: dict[IssueId, Index | None] = {}
         """The items to ask about, each with the entry that may have changed it, if one did."""
@@ -61,7 +61,7 @@ class FollowUps(FeatureWorker):
 
     @property
     def busy(self) -> bool:
-        return bool(self._touched) or any(map(self._is_due, self._dirty))
+        return self._looking or bool(self._touched) or any(map(self._is_due, self._dirty))
 
     def decided(self, decided: Decided) -> None:
         state = self._context.state
@@ -84,13 +84,13 @@ class FollowUps(FeatureWorker):
         changed_state = context.watch(lambda state: state)
         while True:
             if not context.upgrading:
-                self._look()
+                await self._look()
                 await self._ask()
             if len(self._dirty) > MANY:
                 await context.scheduler.sleep_until(Instant(context.now + PAUSE))
             await changed_state.wait()
 
-    def _look(self) -> None:
+    async def _look(self) -> None:
         """Note the items that changed since the last look."""
         before, state, now = self._seen, self._context.state, self._context.now
         items, self._touched, self._seen = self._touched, {}, state
@@ -99,9 +99,7 @@ class FollowUps(FeatureWorker):
             work, earlier = (for_readers(one, None, now) for one in (state, before))
             reshaped = affected(seeds, partial(shape, work=earlier), work)
             found = {*reshaped}
-            news = {
-                one for one in found if reshaped[one] or shown(one, earlier) != shown(one, work)
-            }
+            news = await self._news(reshaped, earlier, work)
             found.update(one for item in [*found] for one in work.near(item).closed_by)
             found.update([one for one in work.masters if self._may_show(one, news)])
             since = max(index for item, index in items.items() if item in seeds)
@@ -111,6 +109,19 @@ class FollowUps(FeatureWorker):
             self._consulted.clear()
             kept = (item for item, _ in state.own)
             self._dirty = dict.fromkeys((*state.links_of, *work.masters, *kept)) | self._dirty
+
+    async def _news(self, reshaped: dict[IssueId, bool], earlier: Work, work: Work) -> set[IssueId]:
+        """The items that look different now. It yields after each one with many links."""
+        news, self._looking = set[IssueId](), True
+        try:
+            for one, differs in reshaped.items():
+                if differs or shown(one, earlier) != shown(one, work):
+                    news.add(one)
+                if _has_many_links(one, work.state):
+                    await self._context.scheduler.let_others_go()
+        finally:
+            self._looking = False
+        return news
 
     def _may_show(self, master: IssueId, items: Collection[IssueId]) -> bool:
         consulted = self._consulted.get(master)
@@ -132,7 +143,7 @@ class FollowUps(FeatureWorker):
                 park(context, error, "following up on a change", item)
             if nth % SLICE == 0:
                 await context.scheduler.let_others_go()
-        for nth, inbound in enumerate(_joined(found)):
+        for nth, inbound in enumerate(_joined(found, state)):
             await context.propose(Received(inbound), f"{PREFIX}:{state.applied}:{nth}")
         for item, since in due.items():
             if self._dirty[item] is since:
@@ -185,7 +196,15 @@ class FollowUps(FeatureWorker):
         return Audience(state, context.words, context.pages, where, context.now)
 
 
-def _joined(inbounds: Collection[Inbound]) -> Iterator[Inbound]:
-    swept = [item for one in inbounds if isinstance(one, SweepDue) for item in one.items]
+def _has_many_links(item: IssueId, state: State) -> bool:
+    return len(state.links_of.get(item, ())) > MANY
+
+
+def _joined(inbounds: Collection[Inbound], state: State) -> Iterator[Inbound]:
+    """An item with many links is swept alone: a decision reads them all, on the event loop."""
+    items = [item for one in inbounds if isinstance(one, SweepDue) for item in one.items]
+    alone = {item for item in items if _has_many_links(item, state)}
+    swept = [item for item in items if item not in alone]
+    yield from (SweepDue((item,)) for item in sorted(alone))
     yield from (SweepDue(tuple(swept[at : at + CHUNK])) for at in range(0, len(swept), CHUNK))
     yield from (one for one in inbounds if not isinstance(one, SweepDue))
