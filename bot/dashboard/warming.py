@@ -2,12 +2,16 @@
 
 import asyncio
 from dataclasses import replace
+from functools import cache
 
 from bot.config.dashboard import DashboardSettings, Open
 from bot.dashboard.page import Parts, Request
 from bot.dashboard.pages import home, search
 from bot.dashboard.past import Past
+from bot.dashboard.render import templates
+from bot.dashboard.threads import in_thread
 from bot.dashboard.viewers import Viewers
+from bot.vocabulary import Language
 
 HUGE = 20_000
 """Items from which on it is worth the CPU time."""
@@ -41,6 +45,15 @@ class Warming:
     async def look(self) -> None:
         parts, (viewer, _) = self._parts, await self._viewers.of(None)
         await home.overview(viewer, Request(parts, {}, {}))
+        await in_thread(_compile, parts.state.policy.language)
         if len(parts.state.items) >= self._read + UNREAD:
             self._read = len(parts.state.items)
             await search.search(viewer, Request(parts, {}, {"q": "ecos"}))
+
+
+@cache
+def _compile(language: Language) -> None:
+    """Otherwise the first visit of each page does that, on the event loop."""
+    environment = templates(language)
+    for name in environment.list_templates():
+        environment.get_template(name)
