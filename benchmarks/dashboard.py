@@ -100,8 +100,12 @@ def run(size: Size) -> dict[str, Any]:
 
 @contextmanager
 def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str, str]]]:
-    """Also yields the dashboard's address, and the headers of the owner, who sees everything."""
-    there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES)
+    """Also yields the dashboard's address, and the headers of the owner, who sees everything.
+
+    Before adoption GitHub lacks the master issues. So the proposal is never written, and is rendered after each change.
+    """
+    served = (*plans.REPOSITORIES, "--plans") if adopted else plans.REPOSITORIES
+    there = sandbox.found(sandbox.private_key(), empty=plans.REPOSITORIES, plans=adopted)
     port, api = free_port(), free_port()
     with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
         folder, masters = Path(name), [f"{sandbox.SPEAKER}/{one}#1" for one in plans.REPOSITORIES]
@@ -131,9 +135,7 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
         cookies = Cookies(cookie_key(settings), wall_clock, secure=False)
         owner = f"{cookies.name('user')}={cookies.of_user(plans.owner_of(there), 'visit')}"
         with (
-            Process(
-                python("sandbox", api, folder / "key", *plans.REPOSITORIES), core=machine.LOAD_CORE
-            ),
+            Process(python("sandbox", api, folder / "key", *served), core=machine.LOAD_CORE),
             Process(python("dashboard"), environment) as bot,
         ):
             yield bot, f"http://127.0.0.1:{port}", {"cookie": owner}

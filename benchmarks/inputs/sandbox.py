@@ -36,6 +36,7 @@ ecosystem:
 """
 _ISSUE = "        - {number: %d, by: Codertocat, title: Spelling error in the README file}\n"
 _EMPTY = "    Codertocat/%s: {visibility: %s, roles: {Codertocat: admin}}\n"
+_PLANNED = _EMPTY.replace("}}", "}, issues: [{number: 1, by: Codertocat, title: Move}]}")
 _ACTS = """
 acts:
   - {at: 2026-03-02T09:00:00Z, by: Codertocat, comment: "Hello-World#1", body: hello}
@@ -80,12 +81,18 @@ class Town:
         return {"repository": repo.id, "user": owner.id, "installation": installation}
 
 
-def found(key: str, observer: Observer | None = None, empty: Sequence[str] = ()) -> Town:
-    """``empty``: the names of repositories without issues, instead of the usual one; private if named so."""
+def found(
+    key: str, observer: Observer | None = None, empty: Sequence[str] = (), *, plans: bool = False
+) -> Town:
+    """``empty``: the names of repositories without issues, instead of the usual one; private if named so.
+
+    ``plans``: each of them has one issue all the same.
+    """
     text = _STORY + "".join(_ISSUE % number for number in range(1, ISSUES + 1)) + _ACTS
     if empty:
         text = _STORY.partition(f"    {REPO}:")[0] + "".join(
-            _EMPTY % (one, "private" if "private" in one else "public") for one in empty
+            (_PLANNED if plans else _EMPTY) % (one, "private" if "private" in one else "public")
+            for one in empty
         )
         text += _ACTS.replace(REPO.name, empty[0])
     store = seed(parse_story(text, "town.yml"), Identity(APP_ID, public_half(key), SECRET))

@@ -11,8 +11,9 @@ from bot.lab.sandbox import shell
 from bot.vocabulary import Instant
 
 
-async def sandbox(port: int, key: str, empty: list[str]) -> None:
-    world = town.found(key, empty=empty).world
+async def sandbox(port: int, key: str, arguments: list[str]) -> None:
+    empty = [one for one in arguments if one != "--plans"]
+    world = town.found(key, empty=empty, plans="--plans" in arguments).world
     async with shell.running(world, None, None, lambda: Instant(time.time_ns() // 10**6), port):
         await until_told()
 
