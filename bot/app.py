@@ -261,7 +261,7 @@ class Bot:
         self.claims = ClaimTools(
             calls, messaging.feed, partial(nearest, self.sessions), messaging.tokens
         )
-        self.runs = RunService(calls, self.claims, messaging.tokens)
+        self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
         self.staffing = Staffing(Roster(calls, access, self.claims.released), self.planner)
         self._editors = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = Parts(

@@ -119,6 +119,26 @@ class Group:
         self._offered[topic] = serve
         return call
 
+    def at_all(
+        self, topic: str, takes: type[Params], run: Callable[[Params], None]
+    ) -> Callable[[Params], None]:
+        """A function that calls ``run`` here and at each member that is connected. Use this after ``join``."""
+        if (view := self.view) is None:
+            return run
+
+        def hear(_: Identity, body: bytes) -> None:
+            with suppress(Outage):  # from another version of ecos
+                run(_value(takes, body))
+
+        def call(params: Params) -> None:
+            run(params)
+            body = _bytes(params)
+            for peer in view.peers.connected:
+                view.peers.tell(peer.replica, topic, body)
+
+        view.peers.hear(topic, hear)
+        return call
+
 
 async def commit(log: Log, proposal: Proposal) -> Index:
     """Append an entry whose repetition does no harm, also across a change of leader. The caller limits the time."""

@@ -1,11 +1,15 @@
-"""The pages for operators, at a follower of a group of whole bots."""
+"""Pages and actions at the followers of a group of whole bots."""
 
 import asyncio
+import re
 from pathlib import Path
 
 import httpx
 import pytest
 
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import BEAT, ENROLL, NEXT
+from bot.messaging.tokens import OPERATOR
 from tests.cli.living import sandbox
 from tests.cluster.group.bots import bots, free_address
 
@@ -43,3 +47,34 @@ def test_a_follower_shows_the_group_also_without_a_leader(tmp_path: Path) -> Non
                 await shows("/queues", "do not answer")
 
     asyncio.run(story())
+
+
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_a_follower_shows_and_stops_a_run_that_reports_to_another(tmp_path: Path) -> None:
+    async with sandbox(tmp_path) as life, bots(life, tmp_path, "a", "b", "c") as group:
+        await group.stop("c")
+        run = await group.start("c", ECOS_DASHBOARD_PORT=free_address().partition(":")[2])
+        await group.healthy()
+        group.deliver_to("c")
+        await group.settled()
+        assert await group.leader() != "c"
+        call = group.up["a"].bot.operations.run
+        await call(ENROLL, OPERATOR, runs.Enroll("coder"))
+        job = (await call(NEXT, OPERATOR, runs.Next("coder", "laptop"))).job
+        assert job is not None
+        beat, item = (
+            runs.Beat("coder", job.token, 1, output="some words"),
+            job.item.replace("#", "/"),
+        )
+        await call(BEAT, OPERATOR, beat)
+        await group.settled()
+        async with httpx.AsyncClient(
+            base_url=str(run.dashboard), timeout=None, trust_env=False, follow_redirects=True
+        ) as client:
+            page = (await client.get(f"/runs/{item}?key={run.dashboard_key}")).text
+            assert "some words" in page
+            form = {"item": item, "csrf": re.findall('name="csrf" value="(.*?)"', page)[0]}
+            (await client.post("/actions/stop", data=form)).raise_for_status()
+        await group.settled()
+        assert (await call(BEAT, OPERATOR, beat)).message == "a person stopped it"

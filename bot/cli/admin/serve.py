@@ -98,9 +98,8 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
             calm_collector()
             click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
             if settings.dashboard and (url := replica.dashboard):
-                click.echo(
-                    f"Dashboard: {addresses(settings.dashboard, url, replica.dashboard_key)}"
-                )
+                key = "" if shared else replica.dashboard_key  # then this output goes into a file
+                click.echo(f"Dashboard: {addresses(settings.dashboard, url, key)}")
             introducing = asyncio.create_task(_introduce(replica.bot))
             try:
                 await _until(stop, replica)

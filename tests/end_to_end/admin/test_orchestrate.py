@@ -164,7 +164,13 @@ async def test_members_share_the_port_of_the_dashboard(tmp_path: Path) -> None:
             await run.hit_leader(SIGKILL)
             for path in ("/", "/replicas", "/queues") * 3:
                 (await client.get(f"http://127.0.0.1:{port}{path}")).raise_for_status()
+            (address,) = re.findall(r"http://\S+\?key=\w+", "".join(run.lines))
+            await client.get(address)
+            for _ in range(9):
+                assert "/sign-out" in (await client.get(f"http://127.0.0.1:{port}/runs")).text
             await run.stop()
+    logs = [one.read_text("utf-8") for one in tmp_path.rglob("logs/*.log")]  # noqa: ASYNC240 all has stopped
+    assert ("Dashboard" in "".join(logs), "key=" in "".join(logs)) == (True, False)
 
 
 @pytest.mark.long

@@ -68,7 +68,7 @@ class Services:
             self._following = asyncio.create_task(self.sessions.documents.follow())
         self.calls = calls = Calls(replica, ports, salt)
         self.claims = ClaimTools(calls, self.feed, partial(nearest, self.sessions), Grants(history))
-        self.runs = RunService(calls, self.claims, Grants(history))
+        self.runs = RunService(calls, self.claims, Grants(history), Group())
         self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
         sessions = SessionTools(calls, self.sessions, Group())
         parts = Parts(calls, self.claims, self.runs, self.staffing, sessions)

@@ -22,6 +22,7 @@ from bot.features.claims.runs.service.units import cost_of, left, settings_of
 from bot.features.claims.tools.arguments import Context
 from bot.features.claims.tools.service import ClaimTools
 from bot.frozen import replace
+from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR, Grants
 from bot.record.clients import NOT_STARTED, Ending, Grant
 from bot.record.policy import AGENT_NAME, Agent
@@ -47,11 +48,12 @@ COST_STEPS = 20
 
 
 class RunService:
-    def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants) -> None:
+    def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants, group: Group) -> None:
         self._calls, self._starter = calls, Starter(calls, tools.backlog, tokens)
         self._context = tools.context
         self.folded = self._starter.conflicts.folded
         self.reports = Reports()
+        self._report = group.at_all("runs.report", Report, self.reports.put)
         self._own_pulls = deque[IssueId](maxlen=1_000)
 
     async def enroll(self, caller: Caller, asked: types.Enroll) -> str:
@@ -85,7 +87,7 @@ class RunService:
         if booking := booking_of(profile, token, caller.state):
             call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
             new = rules.reported(call, booking, caller.state, caller.ports.now())
-            self.reports.put(booking.item, Report(token, new.time, new.cost, asked.output))
+            self._report(Report(booking.item, token, new.time, new.cost, asked.output))
             if _is_news(booking, new) and not _interruption(caller, booking):
                 await self._calls.decide(call)
             overtaken = await self._overtaken(caller, booking)
@@ -141,7 +143,7 @@ class RunService:
             cost_of(asked.dollars),
             IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
         )
-        self.reports.put(item, Report(call.token, call.time, call.cost, asked.output))
+        self._report(Report(item, call.token, call.time, call.cost, asked.output))
         need = rules.need_after(
             rules.charged(call, booking), booking, caller.state, caller.ports.now()
         )

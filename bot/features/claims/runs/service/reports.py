@@ -11,6 +11,7 @@ KEPT = 1_000
 class Report:
     """Of the attempt with ``token``. ``time`` and ``cost`` are as in its ``Booking``, but newer."""
 
+    item: IssueId
     token: int
     time: int
     cost: int | None
@@ -27,8 +28,8 @@ class Reports:
     def get(self, item: IssueId) -> Report | None:
         return self._newest.get(item)
 
-    def put(self, item: IssueId, report: Report) -> None:
-        self.changes += self._newest.pop(item, None) != report
-        self._newest[item] = report
+    def put(self, report: Report) -> None:
+        self.changes += self._newest.pop(report.item, None) != report
+        self._newest[report.item] = report
         if len(self._newest) > KEPT:
             del self._newest[next(iter(self._newest))]
