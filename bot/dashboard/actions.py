@@ -9,6 +9,7 @@ from bot.dashboard.page import Data, Forbidden, NotFound, Parts, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
+from bot.features.claims.rules import wait_version
 from bot.features.claims.runs.facts import LimitsCalled
 from bot.features.drafts.handlers import JUDGING
 from bot.features.drafts.table import OPEN
@@ -18,10 +19,9 @@ from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.policy import Agent
 from bot.record.text import Text
 from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
-from bot.state.feature_tables.attempts import Need, need_of
 from bot.state.feature_tables.holds import open_question
 from bot.system.tasks import wait_for
-from bot.vocabulary import DraftId, IssueId, Permission, TextId
+from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId
 
 TIMEOUT = 20.0
 """Seconds that a form waits for the decision."""
@@ -58,15 +58,24 @@ async def question(viewer: Viewer, item: IssueId) -> Data | None:
     }
 
 
+def homes_of(agent: Agent, parts: Parts) -> list[RepoId]:
+    """The repositories in which the profile may work."""
+    known = parts.state.repositories
+    return sorted(
+        one for one in repositories_of(agent, parts.state) if known[one].installation is not None
+    )
+
+
 def sees_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
     """A profile's use and pauses tell of each repository in which it may work."""
-    return repositories_of(agent, parts.state) <= viewer.sees
+    homes = homes_of(agent, parts)
+    return bool(homes) and viewer.sees.issuperset(homes)
 
 
 def owns_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
     """An operator, or the person for whom the agent acts."""
     owner = user_of(agent, parts.state)
-    return bool(viewer.user and (viewer.operator or (owner and owner.id == viewer.user.id)))
+    return bool(viewer.user and (viewer.operates or (owner and owner.id == viewer.user.id)))
 
 
 async def decided(parts: Parts, inbound: FeatureInbound, *texts: Text) -> Sequence[Message]:
@@ -112,12 +121,12 @@ async def _stop(viewer: Viewer, request: Request) -> None:
 
 
 async def _release(viewer: Viewer, request: Request) -> None:
-    """Only ends a wait for a person: on an old page it must not take the issue from an agent."""
+    """Only ends the wait that the page showed. It never takes the issue from whoever has claimed it."""
     assert viewer.user is not None
-    item, state = await _item(viewer, request), request.parts.state
-    if need_of(item, state) is not Need.STOPPED and not open_question(item, state):
+    item, shown = await _item(viewer, request), TextId(request.form.get("version", ""))
+    if shown != wait_version(item, request.parts.state):
         raise UserMistake(_CHANGED)
-    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("release",)))
+    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("release",), shown))
 
 
 async def _answer(viewer: Viewer, request: Request) -> None:
@@ -164,12 +173,10 @@ async def _pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
 
 
 async def _writes(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
-    homes = (parts.state.repositories[repo] for repo in repositories_of(agent, parts.state))
-    served = [home.snapshot.id for home in homes if home.installation is not None]
-    for repo in served:
+    for repo in homes_of(agent, parts):
         if not (await viewer.role(repo)).covers(Permission.WRITE):
             return False
-    return bool(served)
+    return True
 
 
 ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | None]]] = {

@@ -67,7 +67,8 @@ class Parts:
 class Viewer:
     """In the state of ``audience`` only the repositories of ``sees`` exist. ``role`` asks GitHub.
 
-    An ``operator`` may see figures of the whole installation, but no more repositories than others.
+    An ``operator`` may see figures of the whole installation, but no more repositories than others. On a
+    dashboard that shows everything, everybody may. Only a viewer who ``operates`` may also act as an operator.
     """
 
     user: Actor | None
@@ -75,6 +76,7 @@ class Viewer:
     sees: frozenset[RepoId]
     audience: Audience
     role: Callable[[RepoId], Awaitable[Permission]]
+    operates: bool = False
 
     async def may(self, needed: Permission, repo: RepoId) -> bool:
         """Whether to show what needs this role. Not if GitHub cannot say."""

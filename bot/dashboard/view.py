@@ -18,8 +18,12 @@ _BY_ITEM = (
 )
 
 
-def seen_by(state: State, sees: Collection[RepoId] | None) -> State:
+def seen_by(
+    state: State, sees: Collection[RepoId] | None, upstream: Collection[IssueId] | None = None
+) -> State:
     """``state`` with the repositories ``sees`` alone, for reading; ``None``: all of them.
+
+    ``upstream``: if anything is hidden, only these items remain of the repositories that ecos does not serve.
 
     Rows are filtered when they are read, so the cost does not depend on the number of items. Not filtered are the
     policy, the queues, features' tables that belong to no item, and items that a row refers to, such as the pull
@@ -30,6 +34,13 @@ def seen_by(state: State, sees: Collection[RepoId] | None) -> State:
     repos = frozenset(repo for repo in state.repositories if repo in sees)
     if len(repos) == len(state.repositories):
         return state
+    whole, named = repos, upstream or ()
+    if upstream is not None:
+        whole = frozenset(one for one in repos if state.repositories[one].installation is not None)
+        repos = whole.union(item.repo for item in upstream)
+
+    def has(item: IssueId) -> bool:
+        return item.repo in whole or item in named
 
     def both(link: Link) -> bool:
         return link.source.repo in repos and link.target.repo in repos
@@ -42,7 +53,7 @@ def seen_by(state: State, sees: Collection[RepoId] | None) -> State:
     seen.changed = _Rows(state.changed, repos.__contains__)
     seen.files = Map({place: file for place, file in state.files.items() if place.repo in repos})
     for name in _BY_ITEM:
-        setattr(seen, name, _Rows(getattr(state, name), lambda item: item.repo in repos))
+        setattr(seen, name, _Rows(getattr(state, name), has))
     seen.moved = _Rows(state.moved, lambda one: {one.repo, state.moved.get(one, one).repo} <= repos)
     seen.statements = _Rows(state.statements, lambda origin: origin.item.repo in repos)
     seen.own = _Rows(state.own, lambda key: key[0].repo in repos)

@@ -13,7 +13,8 @@ from bot.messaging.access import PAUSE, Access
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
-from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
+from bot.state.model import State
+from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, UserId, Visibility
 
 TRUSTED = Duration(300_000)
 """How long GitHub's answer about a role is used."""
@@ -58,6 +59,8 @@ class Viewers:
         self._budget = _Budget(parts)
         self._access = Access(lambda: parts.state, self._budget, parts.now, TRUSTED)
         self._saw: set[tuple[UserId, RepoId]] = set()
+        self._linked: tuple[object, set[RepoId], list[IssueId]] = None, set(), []
+        """The links and the unserved repositories at the last look, and the linked items of these."""
 
     async def of(self, user: Actor | None) -> tuple[Viewer, bool]:
         """The viewer, and whether their calls are spent or an outage hides a repository that they saw before."""
@@ -72,14 +75,34 @@ class Viewers:
         sees = frozenset(
             repo for repo in state.repositories if everything or repo in public or answers.get(repo)
         )
-        audience = Audience(seen_by(state, sees), parts.ledger.text, parts.pages, now=parts.now())
+        if len(sees) < len(state.repositories):
+            state = seen_by(state, sees, self._upstream(state, sees))
+            sees = frozenset(state.repositories)
+        audience = Audience(state, parts.ledger.text, parts.pages, now=parts.now())
         role = partial(self._role, user)
         incomplete = None in answers.values() or bool(user and self._budget.limits(user.login))
-        return Viewer(user, self.is_operator(user), sees, audience, role), incomplete
+        viewer = Viewer(user, self.is_operator(user), sees, audience, role, self._operates(user))
+        return viewer, incomplete
 
     def is_operator(self, user: Actor | None) -> bool:
+        return self._operates(user) or self._settings.open is Open.EVERYTHING
+
+    def _operates(self, user: Actor | None) -> bool:
         named = user is not None and user.login.casefold() in self._settings.operators
-        return named or user == KEY_HOLDER or self._settings.open is Open.EVERYTHING
+        return named or user == KEY_HOLDER
+
+    def _upstream(self, state: State, sees: frozenset[RepoId]) -> set[IssueId]:
+        """Those with a link that the viewer sees. The others are public too, but tell what hidden work waits for."""
+        unserved = {repo for repo, one in state.repositories.items() if one.installation is None}
+        links, repos, items = self._linked
+        if unserved != repos or links is not state.links_of:
+            items = [one for one in state.links_of if one.repo in unserved] if unserved else []
+            self._linked = state.links_of, unserved, items
+        return {
+            item
+            for item in items
+            if any({one.source.repo, one.target.repo} <= sees for one in state.links_of[item])
+        }
 
     def _public(self) -> set[RepoId]:
         known = self._parts.state.repositories.items()

@@ -232,6 +232,7 @@ class Dashboard:
 
     def _frame(self, http: Http, title: str) -> Frame:
         visit, path = self.cookies.visit(http), http.scope["path"]
+        here = _referrer(http) if http.method == "POST" else _address(http, path)
         menu = [one for one in self.pages if one.menu is not None and self._may_open(one, visit)]
         return Frame(
             title,
@@ -240,8 +241,7 @@ class Dashboard:
             menu=sorted(menu, key=lambda one: one.menu or 0),
             login=visit.user.login if visit else "",
             csrf=self.cookies.csrf(visit.id) if visit else "",
-            sign_in=self.settings.client_id
-            and f"/sign-in?{urlencode({'next': _address(http, path)})}",
+            sign_in=self.settings.client_id and f"/sign-in?{urlencode({'next': here})}",
             language=self.parts.state.policy.language,
         )
 

@@ -307,7 +307,7 @@ class LookDue(FeatureInbound):
 class CommandSubmitted(FeatureInbound):
     """A button of the dashboard. It counts as the command ``words`` of ``by`` in the thread of ``item``.
 
-    ``shown``: the version of the draft that the page showed.
+    ``shown``: the version that the page showed, of the draft or of the wait that a release ends.
     """
 
     item: IssueId

@@ -175,6 +175,65 @@ def test_a_proposal_to_drop_an_issue_is_not_answered_but_kept() -> None:
     asked, operator = open_question(harness.id(CHORE), harness.state), with_key(harness)
     assert asked is not None
     form = {"item": "gerivdb/WAZAA/31", "version": asked.text, "text": "Yes"}
+    assert form_in(operator.html("/"), "/actions/release")["version"] == asked.text
     assert operator.post("/actions/answer", **form).status_code == 400
     assert operator.post("/actions/release", **form).status_code == 303
     assert open_question(harness.id(CHORE), harness.state) is None
+
+
+@long
+def test_a_release_ends_only_the_wait_that_the_page_showed() -> None:
+    harness = RunHarness()
+    job, anna, item = harness.job(), Visitor(harness, "anna"), harness.id(harness.issue)
+    anna.post("/actions/stop", **form_in(anna.html("/runs"), "/actions/stop"))
+    harness.end(job, Ending.STOPPED)
+    old = form_in(anna.html("/runs"), "/actions/release")
+    assert anna.user is not None
+    overtaken = CommandSubmitted(item, anna.user, ("release",), TextId(""))
+
+    def refused() -> bool:
+        answers = harness.run(harness.log_calls.decide(overtaken))[1]
+        return anna.post("/actions/release", **old).status_code == 400 and answers[0].failed
+
+    token = harness.call("ada", tools.Claim(harness.issue))["token"]
+    assert refused(), "it would take the issue from ada"
+    assert "/actions/release" not in anna.html("/runs")
+    assert harness.call("ada", tools.Ask(harness.issue, "Which?", token))["ok"]
+    assert refused(), "it would end a question that anna has not seen"
+    anna.post("/actions/release", **form_in(anna.html("/runs"), "/actions/release"))
+    assert harness.job().attempt == 2
+
+
+@long
+def test_an_agent_hears_of_a_persons_answer_and_cannot_give_one() -> None:
+    harness = RunHarness(policy=replace(policy(), agents=(Agent("ada", (WAZAA,), bot="tom"),)))
+    token = harness.call("ada", tools.Claim(CHORE))["token"]
+    harness.call("ada", tools.Ask(CHORE, "May I?", token))
+    form = form_in(Visitor(harness, "anna").html("/"), "/actions/answer")
+    assert Visitor(harness, "tom").post("/actions/answer", **form, text="Yes").status_code == 403
+    Visitor(harness, "anna").post("/actions/answer", **form, text="No")
+    assert "A question about it was answered" in harness.call("ada", tools.Claim(CHORE))["message"]
+
+
+def test_a_dashboard_that_shows_everything_gives_nobody_a_right() -> None:
+    harness = RunHarness()
+    harness.job()
+    opened = Dashboard(replace(SETTINGS, open=Open.EVERYTHING), parts_of(harness), b"key")
+    rita, anna = Visitor(harness, "rita", opened), Visitor(harness, "anna", opened)
+    assert rita.post("/actions/pause", profile=PROFILE).status_code == 403
+    assert "/actions/" not in rita.html("/runs")
+    anna.post("/actions/pause", profile=PROFILE)
+    assert rita.post("/actions/resume", profile=PROFILE).status_code == 403
+    assert "/actions/" not in rita.html("/runs")
+    assert anna.post("/actions/resume", profile=PROFILE).status_code == 303
+
+
+@long
+def test_a_writer_finds_a_profile_whichever_repository_has_the_newest_run() -> None:
+    other = place("FLUENCE#1").repo
+    team = Agent(PROFILE, (WAZAA,)), Agent("ada", (other,))
+    harness = RunHarness(policy=replace(policy(), agents=team))
+    harness.act(acts.SetRole("anna", other, "rita", Permission.WRITE))
+    harness.job()
+    harness.ask(runs.Set("ada", runs.Limits(slots=2)))
+    assert [one["name"] for one in Visitor(harness, "rita").json("/runs")["profiles"]] == ["ada"]

@@ -118,7 +118,8 @@ def test_forms_need_their_token_and_end_with_the_sign_in(site: Site) -> None:
     copy = httpx.Cookies(tom.client.cookies)
     assert "Max-Age=0" in tom.post("/sign-out").headers["set-cookie"]
     tom.client.cookies = copy
-    assert tom.post("/").status_code == 401
+    late = tom.send("POST", "/actions/stop", headers={"referer": f"{URL}/runs"})
+    assert (late.status_code, "/sign-in?next=%2Fruns" in late.text) == (401, True)
     assert site.posted == [{"text": "yes"}]
 
 

@@ -20,9 +20,11 @@ import pytest
 from bot.api.arguments import Arguments
 from bot.dashboard import actions, plan, viewers
 from bot.dashboard.forecast import forecast
+from bot.dashboard.graphs.ecosystem import Map
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
-from bot.dashboard.pages import activity, agents, deliveries, masters, runs
-from bot.dashboard.web import Dashboard
+from bot.dashboard.pages import activity, agents, deliveries, ecosystem, home, masters, runs, search
+from bot.dashboard.view import seen_by
+from bot.dashboard.web import Dashboard, all_pages
 from bot.errors import UserMistake
 from bot.features.claims.tools import arguments as tools
 from bot.features.drafts.table import OPEN
@@ -31,7 +33,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.messaging.events.record import Record
 from bot.record.policy import Agent
-from bot.vocabulary import DAY, Instant, Permission
+from bot.vocabulary import DAY, Instant, Permission, RepoName
 from tests.conftest import LONG
 from tests.dashboard.test_web import listen
 from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
@@ -51,14 +53,28 @@ from tests.properties.all_pages import (
     twin,
 )
 from tests.properties.test_rights_of_agents import RELATIONS, Broken, private, role
-from tests.replica.harness import place, policy
+from tests.replica.harness import place, policy, seeded_store
 from tests.replica.virtual import Course
+from tests.work.gate import STORY, Gate
 
 SECRET = "Login forgets Geheimnis"
 LINK = re.compile(r'href="(?!/static|/sign-)([/?][^"]*)"')
 COMMENT = re.compile(r"(?<=issuecomment-)\d+|(?<=data-version=\")\w+")
 """GitHub's numbers of comments, and the digest of the twin, which has them."""
 SEARCHES = ("q=Login", "q=7", "q=work&status=blocked", "worker=insider", "label=bug")
+NAMING = (
+    *("/search?repository={name}", "/search?q={name}%23{number}", "/activity?repository={name}"),
+    *(
+        "/map?repository={name}",
+        "/map?plan={owner}/{name}/{number}",
+        "/runs/{owner}/{name}/{number}",
+    ),
+    "/masters/gerivdb/WAZAA/29?under={owner}/{name}%23{number}",
+    "/masters/gerivdb/WAZAA/29?view=board&repository={name}",
+)
+"""Addresses in which a viewer can try the name of a repository."""
+FAR = RepoName("far", "lib")
+"""Public, but ecos knows of it only because a hidden issue depends on it."""
 
 
 @dataclass(frozen=True)
@@ -90,7 +106,9 @@ class World:
         self.hidden = place(case.hidden)
         rules = policy(master_issues=[str(place(PLAN)), str(self.hidden)])
         team = Agent("ada", (WAZAA,)), Agent("insider", (self.hidden.repo,))
-        self.harness = harness = AgentHarness(replace(rules, agents=team), course=Course(seed))
+        self.harness = harness = AgentHarness(
+            replace(rules, agents=team), course=Course(seed), store=seeded_store(STORY)
+        )
         harness.says("anna", case.hidden, f"Part of {PLAN}\n\nNeeded-By: {CHORE}")
         own = fill(harness, "A title")
         other = harness.call("insider", session_tools.SessionCreate(case.hidden))["session"]
@@ -129,6 +147,10 @@ class World:
             self.hide(acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Part of {PLAN}"))
             with suppress(UserMistake):
                 start(harness, "insider", SECRET, slot=len(self.times) + 1)
+            if not early:
+                self.hide(
+                    acts.OpenIssue("anna", self.hidden.repo, SECRET, f"Needs {FAR}#{self.busy}")
+                )
         for _ in range(0 if early else self.busy):
             self.hide(self.secret.choice(self.choices()))
         harness.wait(end - 3 * MINUTE - harness.now)
@@ -160,6 +182,7 @@ class World:
             acts.DeleteIssue(*there),
             acts.RenameRepository("anna", repo, "Crypt"),
             tools.Claim(item),
+            tools.Ask(item, SECRET),
             session_tools.SessionNote(item, SECRET),
             acts.Comment(*there, "/ecos docs --summary"),
         ]
@@ -190,6 +213,20 @@ class World:
                 self.read(visitor, twin(link))
         self.harness.wait(MINUTE - self.harness.now % MINUTE)
 
+    def try_names(self) -> None:
+        """The name of a repository that the viewer cannot know is answered like one that does not exist."""
+        visitor = self.visitor
+        for repo, number in ((self.hidden.repo, self.hidden.number), (FAR, self.busy)):
+            for address in map(twin, NAMING):
+                answers = {
+                    visitor.get(
+                        address.format(owner=repo.owner, name=name, number=number)
+                    ).text.replace(name, "")
+                    for name in (repo.name, "Nothing")
+                }
+                if len(answers) > 1:
+                    raise Broken(f"{address} tells that {repo} exists: {answers}")
+
     def hidden_forms(self) -> Iterator[dict[str, str]]:
         """About what is hidden, with right versions. The first is about what does not exist."""
         repo, state = self.harness.id(CHORE).repo, self.harness.state
@@ -203,6 +240,7 @@ class World:
                 )
                 yield {
                     "item": f"{name}/{item.number}",
+                    "pair": f"{name}/{item.number} gerivdb/Extension/2",
                     "profile": "insider",
                     "draft": draft,
                     "version": body or "",
@@ -211,9 +249,9 @@ class World:
     def posts(self) -> Iterator[str]:
         """The answers of all forms. One about something hidden is that about nothing, and adds nothing to the log."""
         visitor, forms = self.visitor, [*self.hidden_forms()]
-        for path in actions.ACTIONS:
+        for path in (*actions.ACTIONS, *(one.path for one in all_pages() if one.action)):
             applied = self.harness.state.applied
-            sent = [visitor.post(path, text="Yes", **form) for form in forms]
+            sent = [visitor.post(path, text="Yes", verdict="reject", **form) for form in forms]
             if (
                 len({(one.status_code, one.text) for one in sent}) > 1
                 or applied != self.harness.state.applied
@@ -265,6 +303,18 @@ def test_a_viewer_learns_nothing_hidden(seed: int) -> None:
             one.round(days=(0, 2, 16, 40, 0)[seed % 5])
         compare(worlds)
     compare(worlds, World.posts)
+    if LONG:
+        worlds[0].try_names()
+
+
+@pytest.mark.long
+def test_an_upstream_item_is_for_those_who_see_what_waits_for_it() -> None:
+    gate = Gate()
+    gate.says("anna", "Vault#7", f"Blocked by {FAR}#2")
+    gate.says("anna", CHORE, f"Blocked by {FAR}#3")
+    for login, known in (("anna", {"lib#2", "lib#3"}), (None, {"lib#3"})):
+        found = Visitor(gate, login).json("/search?repository=lib")["rows"]
+        assert {one["item"]["name"] for one in found} == known
 
 
 @pytest.mark.long
@@ -320,7 +370,7 @@ LEAKS: dict[str, tuple[object, str, object]] = {
         (Page("/new", "New", "error.html", counted), *agents.PAGES),
     ),
     "a status code differs": (agents, "PAGES", (Page("/new", "New", "error.html", found),)),
-    "the state is not filtered": (viewers, "seen_by", lambda state, _: state),
+    "the state is not filtered": (viewers, "seen_by", lambda state, *_: state),
     "the past is not filtered": (
         masters,
         "looking_back",
@@ -340,6 +390,25 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     ),
     "every operator reads the log": (deliveries, "_within", lambda *_: True),
     "a profile tells of hidden runs": (runs, "sees_profile", lambda *_: True),
+    "the search reads all items": (
+        search,
+        "_results",
+        lambda filters, page, titles, viewer, real=search._results: real(
+            filters, page, titles, replace(viewer, audience=everything(viewer.audience))
+        ),
+    ),
+    "the map counts hidden work": (
+        ecosystem,
+        "Map",
+        lambda viewer, real=Map: real(replace(viewer, audience=everything(viewer.audience))),
+    ),
+    "the home page counts hidden pull requests": (
+        home,
+        "_reviews",
+        lambda viewer, *more, real=home._reviews: (
+            real(viewer, *more) | {"total": len(everything(viewer.audience).state.items)}
+        ),
+    ),
     "removed rights stay": (viewers, "TRUSTED", DAY),
 }
 
@@ -361,3 +430,13 @@ def test_a_planted_leak_in_a_form_is_found(monkeypatch: pytest.MonkeyPatch) -> N
 
     with pytest.raises(Broken):
         compare(parted(0), World.posts)
+
+
+@pytest.mark.long
+def test_a_planted_leak_of_a_name_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(viewers, "seen_by", lambda state, sees, _: seen_by(state, sees))
+    world = World(0, 6)
+    world.round()
+
+    with pytest.raises(Broken, match="far/lib"):
+        world.try_names()

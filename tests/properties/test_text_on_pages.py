@@ -8,6 +8,8 @@ import pytest
 from pycrdt import Doc, Text
 
 from bot.dashboard import render
+from bot.dashboard.actions import ACTIONS
+from bot.dashboard.pages.masters import VIEWS
 from bot.dashboard.web import all_pages
 from bot.features.sessions.yjs.update import decode
 from bot.frozen import replace
@@ -38,6 +40,15 @@ HOSTILE = (
     "zq&lt;/title&gt;&lt;zq&gt; &#0; %3Czq%3E {% zq %} {0} %s",
     "zq" + "&<" * 100,
 )
+QUERIES = {
+    "/search": ("{}", f"q={MARK}"),
+    "/map": ("plan=gerivdb/WAZAA/29", "repository=WAZAA"),
+    "/masters/{owner}/{repo}/{number:int}": (
+        *("view=board", "view=graph", "under=gerivdb/WAZAA%2331"),
+        *(f"view={view}&{{}}" for view in VIEWS),
+    ),
+}
+"""They show other templates, or what was typed into the filters."""
 WITHOUT_TEXTS = {"/deliveries", "/queues", "/replicas"}
 
 
@@ -100,8 +111,10 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
     """Returns the pages that show a stored text."""
     shown = set()
     asked = urlencode(dict.fromkeys(("at", "guid", "repository", "status", text), text))
+    typed = urlencode(dict.fromkeys(("q", "repository", "label", "worker", "plan"), text))
     for page, path in paths(examples):
-        for query in ("", f"at={anna.harness.now // 1000 - 1}&status=waiting", asked):
+        queries = ["", f"at={anna.harness.now // 1000 - 1}&status=waiting", asked]
+        for query in (*queries, *(one.format(typed) for one in QUERIES.get(page.path, ()))):
             answer, data = anna.get(f"{path}?{query}"), anna.get(twin(f"{path}?{query}"))
             assert answer.status_code == data.status_code < 500, path
             assert data.headers["content-type"] == "application/json"
@@ -112,6 +125,12 @@ def check(anna: Visitor, examples: list[Values], text: str) -> set[str]:
                 ET.fromstring(answer.content)
             if not query and answer.is_success and MARK in answer.text and MARK in data.text:
                 shown.add(page.path)
+    fields = dict.fromkeys(("item", "version", "draft", "profile", "pair", "verdict"), text)
+    for path in (*ACTIONS, *(one.path for one in all_pages() if one.action)):
+        for form in (fields, fields | {"item": "gerivdb/WAZAA/29", "text": text}):
+            answer = anna.post(path, **form)
+            assert answer.status_code < 500, path
+            Markup().feed(answer.text)
     return shown
 
 
@@ -127,7 +146,10 @@ def test_hostile_text_stays_text(text: str) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize(
     "template",
-    ["graphs.html", "session.html", "delivery.html", "agents.html", "run.html", "draft.html"],
+    [
+        *("graphs.html", "session.html", "delivery.html", "agents.html", "run.html", "draft.html"),
+        *("home.html", "actions.html", "filters.html", "master.html", "plan/lines.html"),
+    ],
 )
 def test_a_template_that_does_not_escape_is_found(
     template: str, monkeypatch: pytest.MonkeyPatch

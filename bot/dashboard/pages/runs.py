@@ -5,10 +5,11 @@ Cost and output are for those who may write in the issue's repository. An open d
 
 from collections.abc import Iterable
 
-from bot.dashboard.actions import owns_profile, question, sees_profile, target
+from bot.dashboard.actions import homes_of, owns_profile, question, sees_profile, target
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import paged
 from bot.dashboard.translation import message
+from bot.features.claims.rules import wait_version
 from bot.features.claims.runs.comment.feature import TEXTS
 from bot.features.claims.runs.limits import bookings, budget_of
 from bot.frozen import replace
@@ -73,7 +74,7 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
         "pull_request": _pull(viewer, run),
         "question": await question(viewer, item),
         "may_stop": triage and workable and how == "running",
-        "may_release": triage and how == "stopped",
+        "may_release": triage and how == "stopped" and wait_version(item, state) is not None,
     }
 
 
@@ -133,29 +134,24 @@ async def _runs(viewer: Viewer, request: Request) -> Data:
         data[name] = page | {
             "rows": await _rows(viewer, parts, (one["id"] for one in page["rows"]))
         }
-    return {**data, "profiles": await _profiles(viewer, parts, [*at_work, *others][:1])}
+    return {**data, "profiles": await _profiles(viewer, parts)}
 
 
-async def _profiles(viewer: Viewer, parts: Parts, sample: list[IssueId]) -> list[Data]:
-    """To ask GitHub about each repository of a profile takes many calls, so that waits until somebody pauses it."""
-    writes = any([await viewer.may(Permission.WRITE, item.repo) for item in sample])
-    agents = filter(
-        None, (agent_named(name, parts.state) for name in sorted(ACCOUNTS.of(parts.state)))
-    )
-    return [
-        _profile(viewer, parts, agent)
-        for agent in agents
-        if sees_profile(viewer, agent, parts)
-        if writes or viewer.operator or owns_profile(viewer, agent, parts)
-    ]
+async def _profiles(viewer: Viewer, parts: Parts) -> list[Data]:
+    """GitHub is asked about one repository of each. To ask about all takes many calls, so that waits for a pause."""
+    rows = []
+    for name in sorted(ACCOUNTS.of(parts.state)):
+        if (agent := agent_named(name, parts.state)) and sees_profile(viewer, agent, parts):
+            owns = owns_profile(viewer, agent, parts)
+            pauses = owns or await viewer.may(Permission.WRITE, homes_of(agent, parts)[0])
+            if pauses or viewer.operator:
+                rows.append(_profile(viewer, parts, agent, owns=owns, pauses=pauses))
+    return rows
 
 
-def _profile(viewer: Viewer, parts: Parts, agent: Agent) -> Data:
+def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: bool) -> Data:
     """``today`` is for operators and the profile's user."""
-    budget, owns = (
-        budget_of(agent.name, parts.state, parts.now()),
-        owns_profile(viewer, agent, parts),
-    )
+    budget = budget_of(agent.name, parts.state, parts.now())
     account, pause = budget.account, budget.pause
     use = sum(
         (_reported(one, parts).use for one in account.running), used_today(account, budget.now)
@@ -172,7 +168,7 @@ def _profile(viewer: Viewer, parts: Parts, agent: Agent) -> Data:
         "paused": str(pause.cause or "paused") if pause else None,
         "paused_until": iso(pause.until) if pause else None,
         "today": today if owns or viewer.operator else None,
-        "may_pause": viewer.user is not None and pause is None,
+        "may_pause": pauses and pause is None,
         "may_resume": owns and pause is not None and pause == account.pause,
     }
 

@@ -12,7 +12,7 @@ from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
-from bot.features.claims.rules import LONGEST, act, forbidden, hindrances
+from bot.features.claims.rules import LONGEST, act, forbidden, hindrances, wait_version
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import (
     Answer,
@@ -160,6 +160,8 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     right = right_in(item.repo, speaker, situation)
     if not right.covers(Permission.TRIAGE):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
+    if speaker.shown not in (None, wait_version(item, state)):
+        return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
     by, claim = holder_of(speaker, state), CLAIMS.of(state).get(item)
     if claim and claim.holder.has_name_of(by):  # a comment names no instance
         by = replace(by, instance=claim.holder.instance)

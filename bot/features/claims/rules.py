@@ -42,7 +42,7 @@ from bot.state.feature_tables.holds import Answer, excess_releases, open_questio
 from bot.state.feature_tables.repairs import is_own_branch
 from bot.state.model import State
 from bot.state.repo_settings import masters
-from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation
+from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation, TextId
 from bot.work.status import Reason as WorkReason
 from bot.work.status import Status, Why, Work, is_workable
 
@@ -175,6 +175,18 @@ def _facts(
             return cleared
         case _:
             return Reason.NO_TOKEN if claim and claim.holder.is_same(call.by) else Reason.NOT_HOLDER
+
+
+def wait_version(item: IssueId, state: State) -> TextId | None:
+    """Names the wait for a person that a release would end: the open question, or empty for a stop without one.
+
+    ``None`` if there is no such wait, or the release would end a claim instead.
+    """
+    if item in CLAIMS.of(state):
+        return None
+    if question := open_question(item, state):
+        return question.text
+    return TextId("") if need_of(item, state) is Need.STOPPED else None
 
 
 def _cleared(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:

@@ -55,7 +55,8 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
 def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
     """Ecos quotes the answer on the issue, where the question is."""
     item, question = form.item, open_question(form.item, situation.known)
-    if not submitter(form.by, item.repo, situation).right.covers(Permission.TRIAGE):
+    right = submitter(form.by, item.repo, situation).right
+    if not (_is_person(form.by, situation.known) and right.covers(Permission.TRIAGE)):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
         return Decision((OperatorAnswered((refused,)),))
     if question is None or question.not_planned or question.text != form.question:

@@ -120,7 +120,7 @@ class ClaimTools:
             return cause
         token = token or self._calls.token(cause, item)
         also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
-        if question and question.answer and question.answer.comment:
+        if question and question.answer and question.answer.text:
             also += " A question about it was answered: `context` has both."
         if notes := NOTES.of(caller.state).get(item):
             also += f" Notes from earlier work: {len(notes)}; `context` has them."
