@@ -2,7 +2,8 @@
 
 mypy sees the standard ``dataclass``. When ecos runs, the types are structs of msgspec, which are made, compared and
 hashed in C; the functions of ``dataclasses`` accept them. A type that inherits from one must use this ``dataclass``
-too. One with ``field(compare=False)`` or its own ``__init__`` needs the standard one.
+too. One with ``field(compare=False)`` or its own ``__init__`` needs the standard one. With ``OMITS_DEFAULTS = True``,
+a field is left out of the type's JSON while it has its default.
 """
 
 from collections.abc import Callable
@@ -35,6 +36,8 @@ else:
             body = {k: v for k, v in vars(cls).items() if k not in ("__dict__", "__weakref__")}
             if options.get("frozen") and cls.__module__.startswith(VALUES):
                 options = options | {"gc": False}
+            if body.get("OMITS_DEFAULTS"):
+                options = options | {"omit_defaults": True}
             return StructMeta(cls.__name__, (Struct, *bases), body, **options)
 
         def _described(struct: Any) -> type:

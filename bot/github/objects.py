@@ -145,10 +145,13 @@ class ItemRead:
     relatives: Relatives = Relatives(0)
     marks: Marks = Marks()
     labels: tuple[str, ...] = ()
+    draft: bool = False
 
     def snapshot(self, repo: RepoId, title: TextId, body: TextId | None) -> ItemSnapshot:
         id_, created, updated = IssueId(repo, self.number), self.created_at, self.updated_at
-        return ItemSnapshot(id_, self.kind, self.state, title, body, self.author, created, updated)
+        return ItemSnapshot(
+            id_, self.kind, self.state, title, body, self.author, created, updated, self.draft
+        )
 
 
 class Merge(Shape):
@@ -169,6 +172,7 @@ class Item(Shape):
     merged_at: datetime | None = None
     user: Account | None = None
     pull_request: Merge | None = None
+    draft: object = None
 
     def read(self, home: RepoName, deleted: Actor, kind: ItemKind | None = None) -> ItemRead:
         """``kind``: needed for a pull request as itself. Recorded ``pinned`` events have no ``state``."""
@@ -187,6 +191,7 @@ class Item(Shape):
             actor(self.user, deleted),
             instant(self.created_at),
             instant(self.updated_at),
+            draft=self.draft is True and state is ItemState.OPEN,
         )
 
 

@@ -43,7 +43,9 @@ class RepositorySnapshot:
 
 @dataclass(frozen=True, slots=True)
 class ItemSnapshot:
-    """An issue or pull request. An empty body is ``None``."""
+    """An issue or pull request. An empty body is ``None``. ``draft``: a pull request that is not ready for review."""
+
+    OMITS_DEFAULTS = True  # most entries of the log have an item
 
     id: IssueId
     kind: ItemKind
@@ -53,6 +55,7 @@ class ItemSnapshot:
     author: Actor
     created_at: Instant
     updated_at: Instant
+    draft: bool = False
 
     @property
     def is_open_pull(self) -> bool:

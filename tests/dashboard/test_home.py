@@ -60,6 +60,26 @@ def test_what_needs_a_person_in_french(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (names(page["reviews"]["rows"]), page["reviews"]["total"]) == (["WAZAA#30"], 2)
 
 
+def test_a_pull_request_is_listed_when_it_is_a_reviewers_turn() -> None:
+    harness = AgentHarness()
+
+    def listed() -> list[bool]:
+        harness.settle()
+        return [one["approved"] for one in Visitor(harness).json("/")["reviews"]["rows"][:-1]]
+
+    harness.act(acts.OpenPull("tom", WAZAA, "Not yet", draft=True))
+    assert listed() == []
+    harness.act(acts.MarkReady("tom", WAZAA, 32))
+    assert listed() == [False]
+    harness.act(acts.Review("anna", WAZAA, 32, "Fine", verdict="approved"))
+    assert listed() == [True]
+    assert ">Merge<" in Visitor(harness).html("/")
+    harness.act(acts.Review("anna", WAZAA, 32, "But", verdict="changes_requested"))
+    assert listed() == []
+    harness.act(acts.Push("tom", WAZAA, 32, {"a": "b"}))
+    assert listed() == [False]
+
+
 def test_agents_at_work_and_an_answer() -> None:
     harness = AgentHarness()
     harness.call("ada", tools.Claim("WAZAA#31"))

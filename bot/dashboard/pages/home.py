@@ -20,7 +20,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import causes, failures, is_agents, repair_of
+from bot.state.feature_tables.repairs import causes, failures, is_agents, open_requests, repair_of
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import IssueId
@@ -117,10 +117,13 @@ def _reviews(viewer: Viewer, planned: set[IssueId], listed_elsewhere: set[IssueI
 
 
 def _awaits_review(pull: IssueId, audience: Audience) -> bool:
-    """Not one that is upstream or on hold, nor one that goes back to its agent."""
-    state = audience.state
+    """Not one that is upstream or on hold, nor one that is its author's turn. Agents hand in their work as drafts."""
+    state, known = audience.state, audience.state.items[pull]
     served = state.repositories[pull.repo].installation is not None
-    return served and not causes(pull, state) and audience.work.status(pull) is not Status.ON_HOLD
+    unfinished = known.draft and not (known.author.bot or is_agents(pull, state))
+    sent_back = causes(pull, state) or any(one.reviewer for one in open_requests(pull, state))
+    held = audience.work.status(pull) is Status.ON_HOLD
+    return served and not (unfinished or sent_back or held)
 
 
 def _review(step: Step, viewer: Viewer) -> Data:
@@ -134,6 +137,7 @@ def _review(step: Step, viewer: Viewer) -> Data:
         "waits": len(step.first),
         "unread": step.unread,
         "failing": bool(failures(pull, state)),
+        "approved": bool(repair_of(pull, state).approvers),
     }
 
 

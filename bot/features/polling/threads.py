@@ -173,7 +173,7 @@ def _differences(work: Import, thread: Thread) -> Differences:
         marks = read.state is ItemState.OPEN and shown != stored
     return Differences(
         read.body != (known.body and words(known.body)),
-        (read.state, read.title) != (known.state, words(known.title)),
+        (read.state, read.title, read.draft) != (known.state, words(known.title), known.draft),
         marks,
         known.updated_at < read.updated_at,
     )

@@ -83,8 +83,8 @@ class Written:
 
 @dataclass(frozen=True, slots=True)
 class Differences:
-    """In what the state differs from GitHub. ``other``: the title or the state. ``marks``: labels, assignees, or the
-    commit and branches of a pull request. ``time``: GitHub's time of the last change is later.
+    """In what the state differs from GitHub. ``other``: the title, the state, or being a draft. ``marks``: labels,
+    assignees, or the commit and branches of a pull request. ``time``: GitHub's last change is later.
     """
 
     body: bool = False

@@ -153,6 +153,7 @@ class OpenPull:
     fork: bool = False
     base: str = MAIN
     head: str | None = None
+    draft: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -201,7 +201,8 @@ def _on_repository(store: Store, user: User, act: acts.RepositoryAct, now: Insta
             new = issues.NewItem(repo.id, act.title, act.body or None, kind, act.number)
             if isinstance(act, acts.OpenPull):
                 fork = user.id if act.fork else None
-                new = replace(new, branch=NewBranch(contents(act.files), act.head, act.base, fork))
+                branch = NewBranch(contents(act.files), act.head, act.base, fork, draft=act.draft)
+                new = replace(new, branch=branch)
             return issues.open_item(store, by, new, now)
         case acts.RenameRepository():
             return repositories.rename(store, by, repo, act.name)

@@ -260,12 +260,12 @@ def _batches(due: Iterable[_Due], step: ImportStep | None, seen: Index) -> Itera
 
 
 def _is_news(found: ItemRead, id_: IssueId, state: State) -> bool:
-    """Whether ``found`` is newer than the known item, or brings a body, marks or the day of its end."""
+    """Whether ``found`` is newer than the known item, or brings a body, marks, being a draft or the day of its end."""
     known = state.items.get(id_)
     if known is None or known.updated_at < found.updated_at:
         return True
     if found.kind is ItemKind.ISSUE and found.marks != marked(id_, state).marks:
         return True
-    read = (known.body is None) == (found.body is None)
+    read = (known.body is None, known.draft) == (found.body is None, found.draft)
     dated = found.closed_at in (None, state.since.get(id_))
     return known.updated_at == found.updated_at and not (read and dated)

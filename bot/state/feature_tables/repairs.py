@@ -58,7 +58,8 @@ class Repair:
     """``maker``: the agent that opened the pull request, named it in ``done``, or last took it; empty if none did.
 
     ``verdicts``: for each reviewer, the rank of the newest one. ``handed``: the keys of the causes that the last repair
-    began with. ``answered``: those of failures that an agent called ``done`` for.
+    began with. ``answered``: those of failures that an agent called ``done`` for. ``approvers``: the people whose
+    newest verdict approves.
     """
 
     maker: str = ""
@@ -67,6 +68,7 @@ class Repair:
     handed: tuple[str, ...] = ()
     answered: tuple[str, ...] = ()
     attempts: int = 0
+    approvers: tuple[UserId, ...] = ()
 
 
 UNKNOWN = Repair()
@@ -101,12 +103,16 @@ def causes(pull: IssueId, state: State) -> list[Cause]:
     """Why ``pull`` needs repair; none if it does not."""
     if not is_agents(pull, state):
         return []
-    repair, head = repair_of(pull, state), state.heads.get(pull)
-    return [cause for cause in failures(pull, state) if cause.key not in repair.answered] + [
-        Cause(request.key, request.flaw, request.at)
-        for request in repair.requests
-        if not request.heads or head in request.heads
+    answered = repair_of(pull, state).answered
+    return [cause for cause in failures(pull, state) if cause.key not in answered] + [
+        Cause(request.key, request.flaw, request.at) for request in open_requests(pull, state)
     ]
+
+
+def open_requests(pull: IssueId, state: State) -> list[Request]:
+    """Those that no commit has answered."""
+    head = state.heads.get(pull)
+    return [one for one in repair_of(pull, state).requests if not one.heads or head in one.heads]
 
 
 def flaws(pull: IssueId, state: State) -> list[str]:

@@ -191,6 +191,14 @@ def test_more_changes_than_a_page_has_are_all_found() -> None:
     assert {link[0] for link in harness.catch_up().links()} == {*opened}
 
 
+def test_a_draft_that_became_ready_is_found() -> None:
+    harness = PollingHarness()
+    harness.act(acts.OpenPull("anna", WAZAA, "Not yet", draft=True))
+    assert harness.catch_up().state.items[harness.id("WAZAA#32")].draft
+    harness.act(acts.MarkReady("anna", WAZAA, 32))
+    assert not harness.catch_up().state.items[harness.id("WAZAA#32")].draft
+
+
 def test_a_failed_workflow_is_found() -> None:
     harness = PollingHarness()
     harness.say("anna", "WAZAA#30", "Working on it")

@@ -97,13 +97,13 @@ def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
             others = (request for request in repair.requests if request.flaw is not Flaw.CONFLICTS)
             return replace(repair, requests=(*others, conflict))
         case ReviewDismissed(_, _, review, reviewer):
-            return _judged(repair, reviewer, _rank(review, Verdict.DISMISSED))
+            return _judged(repair, reviewer, review, Verdict.DISMISSED)
         case CommentWritten(item=pull, comment=review, verdict=Verdict() as verdict):
             state, reviewer, repo = situation.known, review.author, pull.id.repo
             has_rights = situation.right(reviewer.id, repo).covers(Permission.TRIAGE)
             if not (has_rights or bot_works_in(reviewer, repo, state)):
                 return repair
-            judged = _judged(repair, reviewer, _rank(review.id, verdict))
+            judged = _judged(repair, reviewer, review.id, verdict)
             if judged is repair or verdict is not Verdict.CHANGES_REQUESTED:
                 return judged
             at, key = review.created_at, f"review:{review.id}"
@@ -130,13 +130,17 @@ def _rank(review: CommentId, verdict: Verdict) -> int:
     return 2 * comment_of(review)[1] + (verdict is Verdict.DISMISSED)
 
 
-def _judged(repair: Repair, reviewer: Actor, rank: int) -> Repair:
+def _judged(repair: Repair, reviewer: Actor, review: CommentId, verdict: Verdict) -> Repair:
     """Without the reviewer's earlier request; ``repair`` itself if a newer verdict is known."""
-    ranks = dict(repair.verdicts)
+    ranks, rank = dict(repair.verdicts), _rank(review, verdict)
     if ranks.get(reviewer.id, 0) >= rank:
         return repair
+    approvers = {*repair.approvers} - {reviewer.id}
+    if verdict is Verdict.APPROVED and not reviewer.bot:
+        approvers.add(reviewer.id)
     return replace(
         repair,
+        approvers=tuple(sorted(approvers)),
         verdicts=tuple(sorted((ranks | {reviewer.id: rank}).items())),
         requests=tuple(request for request in repair.requests if request.reviewer != reviewer.id),
     )
