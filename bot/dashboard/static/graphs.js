@@ -26,6 +26,13 @@
       startY: within(y, graph.viewBox.baseVal.height, frame.clientHeight),
     });
 
+    // A graph that is zoomed in keeps its size on the screen when the window grows.
+    let fitted = fit();
+    new ResizeObserver(() => {
+      if (view.getScale() > 1 && fit() > fitted) zoomBy(fitted / fit());
+      fitted = fit();
+    }).observe(frame);
+
     // An update may change the size of the graph.
     for (const type of ["pointerenter", "focusin"]) figure.addEventListener(type, () => view.setOptions({ maxScale: 2.5 / fit() }));
 
@@ -38,12 +45,15 @@
       view.pan(right / view.getScale(), down / view.getScale(), { relative: true });
     }
 
-    function zoom(key) {
-      const factor = { "+": 1.35, "=": 1.35, "-": 1 / 1.35, 0: 0 }[key];
-      if (factor === undefined) return false;
+    function zoomBy(factor) {
       view.zoom(view.getScale() * factor);
       requestAnimationFrame(() => move(0, 0)); // the limits are measured on the screen
-      return true;
+    }
+
+    function zoom(key) {
+      const factor = { "+": 1.35, "=": 1.35, "-": 1 / 1.35, 0: 0 }[key];
+      if (factor !== undefined) zoomBy(factor);
+      return factor !== undefined;
     }
 
     function highlight({ target, type }) {

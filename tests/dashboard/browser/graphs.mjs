@@ -55,6 +55,11 @@ export default async function ({ live, plain, onIssue, check, checkKeyboard, mas
   assert(await plain.getByRole("button", { name: "Zoom in" }).isHidden());
   await check(live);
   await checkKeyboard(plain);
+  await live.setViewportSize({ width: 375, height: 800 });
+  await live.reload();
+  const narrow = await place(live);
+  await live.setViewportSize({ width: 1280, height: 800 });
+  assert((await place(live)).width < 1.25 * narrow.width, "a wider window enlarges the graph");
   await live.reload();
   await checkZoom(live, onIssue);
 
