@@ -97,7 +97,7 @@ class Sentences(LogText):
             case ImportEnded(repo):
                 return f"all that {self.repository(repo)} held was listed"
             case SweepDue(items):
-                return f"{len(items)} items are to be checked again"
+                return f"items to check again: {len(items)}"
             case WorkFailed(reason, item):
                 return f"{reason} at {self.item(item)}" if item else reason
             case FeatureInbound():
