@@ -43,7 +43,7 @@ _SUNDAY = 3
 class Forecast:
     """``p50`` and ``p85`` are both days or both absent. ``held`` of ``past`` earlier forecasts met their P85.
 
-    Plain text: ``summary`` is one sentence with the dates, or why there are none. ``details`` say what it rests on.
+    Plain text: ``summary`` is one sentence with ``p85``, or why there is none. ``details`` say what it rests on.
     ``record`` says how often earlier forecasts held, and is empty without dates.
     """
 
@@ -208,7 +208,7 @@ def _forecast(
         return Forecast(say(_REASONS[estimate]) % _LIMITS, details=details)
     p50, p85 = (Instant((today + days) * DAY) for days in estimate)
     dates = {"early": day(p50), "late": day(p85)}
-    summary = say(_ONE_DATE if p50 == p85 else _TWO_DATES) % dates
+    summary = say(_LIKELY) % dates
     past = list(past_forecasts(history, today))
     held = sum(one.held for one in past)
     enough = _apart(past) >= LEAST_PERIODS
@@ -216,13 +216,12 @@ def _forecast(
     return Forecast(summary, p50, p85, record, (say(_CHANCES) % dates, *details), len(past), held)
 
 
-_ONE_DATE = message("Likely done by %(late)s.")
-_TWO_DATES = message("Likely done by %(late)s, perhaps by %(early)s.")
-_CHANCES = message("The chance is 85\u00a0%% by %(late)s, and 50\u00a0%% by %(early)s.")
+_LIKELY = message("Likely done by %(late)s.")
+_CHANCES = message("The chance is 50\u00a0%% by %(early)s, and 85\u00a0%% by %(late)s.")
 _RECORD = message("Tried on this plan's past, %(held)s of %(past)s four-week forecasts held.")
 _NO_RECORD = message("This plan's past is too short to check the forecast against.")
 _DEEPER = message(
-    "Unlike the progress bar, this counts parts of parts: %(open)s open, %(closed)s closed."
+    "Unlike the progress bar, this counts sub-items: %(open)s open, %(closed)s closed."
 )
 _REASONS = {
     Refusal.IDLE: message("No date yet: nothing was finished in the last %(idle)s weeks."),

@@ -1,6 +1,5 @@
 """The work of one master issue as data for pages. It counts as the roll-up does."""
 
-from collections import Counter
 from collections.abc import Container, Sequence
 from dataclasses import asdict, replace
 from functools import cached_property
@@ -17,7 +16,7 @@ from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.graph import reached
-from bot.work.status import Status, Why, ending
+from bot.work.status import Why, ending
 from bot.work.texts import as_data
 
 ROWS = 25
@@ -26,7 +25,6 @@ NAMED = 5
 """Items that one row names."""
 STATUSES = ("waiting", "in progress", "on hold", "ready", "done", "dropped")
 """The lists of ``/work``, and the ``status`` of a row. Both were released before the seven statuses."""
-OPEN = (Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW, Status.BLOCKED, Status.ON_HOLD)
 INDIRECT = "indirect"
 """The list of the open items that are no work of the master issue, but that its work waits for."""
 
@@ -60,14 +58,12 @@ class Plan:
 
     def summary(self) -> Data:
         shown, expected = self.picture, self.forecast
-        statuses = Counter(map(self.audience.work.status, shown.open))
         weeks = trend(self.master, self.audience)
         dates = {"p50": iso(expected.p50), "p85": iso(expected.p85), "details": [*expected.details]}
         return {
             "item": self.viewer.item(self.master),
             "path": self.path,
             **shown.counts(),
-            "statuses": {one.value: statuses[one] for one in OPEN},
             "longest_wait": self.row(shown.waits[0].item) if shown.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
             "forecast": asdict(expected) | dates,

@@ -57,7 +57,8 @@ class Plan(Scene):
 
 def test_a_steady_pace_gives_dates_and_a_record() -> None:
     said = Plan().said()
-    assert said.summary == "Likely done by 2024-11-19, perhaps by 2024-11-09."
+    assert said.summary == "Likely done by 2024-11-19."
+    assert said.details[0] == "The chance is 50\u00a0% by 2024-11-09, and 85\u00a0% by 2024-11-19."
     assert said.record == "Tried on this plan's past, 11 of 11 four-week forecasts held."
     assert Plan().said() is said, "the same inputs are not computed again"
     assert (young := Plan(12).said()).past
@@ -190,7 +191,7 @@ def test_parts_of_parts_count_like_parts() -> None:
         parent = nested.part(closed=closed, of=parent)
     assert nested.said().summary == flat.said().summary != Plan().said().summary
     assert {*nested.said().details} ^ {*flat.said().details} == {
-        "Unlike the progress bar, this counts parts of parts: 2 open, 1 closed."
+        "Unlike the progress bar, this counts sub-items: 2 open, 1 closed."
     }
 
 

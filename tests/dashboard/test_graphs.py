@@ -58,9 +58,9 @@ def test_nodes_are_apart_and_edges_join_them_without_crossing_one(cycles: bool) 
 def arrows(harness: AgentHarness, query: str = "") -> set[tuple[int, str, int, bool]]:
     graph = Visitor(harness).json(PAGE + query)["graph"]
     at = [one["item"]["number"] for one in graph["nodes"]]
-    return {
-        (at[one["from"]], one["kind"], at[one["to"]], one["critical"]) for one in graph["edges"]
-    }
+    assert "met" not in {one["kind"] for one in graph["edges"]}, "programs read these as waits"
+    edges = graph["edges"] + graph["met"]
+    return {(at[one["from"]], one["kind"], at[one["to"]], one["critical"]) for one in edges}
 
 
 def test_a_plan_draws_its_dependencies_and_lists_the_rest() -> None:
@@ -81,8 +81,10 @@ def test_a_plan_draws_its_dependencies_and_lists_the_rest() -> None:
     for item in ("WAZAA#35", "WAZAA#31"):
         harness.does(acts.CloseIssue, "anna", item)
     assert arrows(harness) == {(31, "met", 33, False), (33, "waits", 34, True)}
-    others = Visitor(harness).json(PAGE)["graph"]["others"]["rows"]
-    assert [one["item"]["name"] for one in others] == ["WAZAA#32"]
+    graph = Visitor(harness).json(PAGE)["graph"]
+    assert [one["item"]["name"] for one in graph["others"]["rows"]] == ["WAZAA#32"]
+    assert [one["item"]["number"] for one in graph["nodes"]] == [31, 33, 34, 32]
+    assert Visitor(harness).html(f"{PAGE}?view=graph").count("data-node=") == 3
 
 
 @pytest.mark.long
@@ -93,5 +95,6 @@ def test_a_large_graph_says_what_it_leaves_out() -> None:
         harness.settle()
     graph = Visitor(harness).json(PAGE)["graph"]
 
-    assert (len(graph["nodes"]), graph["left_out"], graph["critical_path"]) == (60, 11, 71)
+    assert (graph["left_out"], graph["critical_path"]) == (11, 71)
+    assert [one["count"] for one in graph["nodes"]] == [1] * 60 + [11]
     assert graph["nodes"][0]["item"]["name"] == "WAZAA#31"

@@ -30,7 +30,7 @@ def harness() -> AgentHarness:
 
 def drawn(visitor: Visitor, query: str = "") -> dict[str, str]:
     graph = visitor.json(PAGE + query)["graph"]
-    return {one["item"]["name"]: one["status"] for one in graph["nodes"] + graph["others"]["rows"]}
+    return {one["item"]["name"]: one["status"] for one in graph["nodes"]}
 
 
 def moment(harness: AgentHarness) -> str:

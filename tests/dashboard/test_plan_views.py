@@ -13,6 +13,7 @@ from bot.dashboard.plan import Plan
 from bot.dashboard.plan_views import board, tree
 from bot.dashboard.plan_views.burn_up import burn_up
 from bot.dashboard.plan_views.contents import Contents
+from bot.dashboard.plan_views.counts import counts
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, Relation
@@ -82,12 +83,23 @@ def test_the_tree_has_open_work_first_and_progress_for_each_parent(visitor: Visi
 
 
 def test_the_board_has_the_same_work_and_the_counts_of_the_head(visitor: Visitor) -> None:
-    found, counts = columns(visitor), visitor.json(PAGE)["summary"]["statuses"]
+    found, counts = columns(visitor), visitor.json(PAGE)["counts"]["statuses"]
     assert {status: len(found.get(status, ())) for status in counts} == counts
     rows = visitor.json(PAGE)["tree"]
     listed = map(str.strip, lines(rows["rows"] + rows["outside"]["rows"]))
     assert {f"{one}: {status}" for status in found for one in found[status]} == {*listed}
     assert "hors du plan" in visitor.html(f"{PAGE}?view=board")
+
+
+def test_the_counts_by_status_follow_from_the_progress(visitor: Visitor) -> None:
+    words = " ".join(visitor.html(PAGE).replace("&nbsp;", " ").split())
+    assert "6 ouverts = 3 des 5 + 2 sous-éléments + 1 hors du plan" in words
+    assert "Rien ne correspond" in visitor.html(f"{PAGE}?under=gerivdb/WAZAA%2331")
+
+    scene = test_forecast.Plan(0)
+    scene.part(of=scene.left[0], closed=1)
+    found = counts(Contents(plan_of(scene), Filters(q="nothing")))["done"]
+    assert {name: count for name, count in found.items() if count} == {"count": 1, "below": 1}
 
 
 def test_filters_keep_the_parents_of_a_match_and_stay_in_the_tabs(visitor: Visitor) -> None:
@@ -111,12 +123,42 @@ def test_links_lead_to_all_that_is_cut(visitor: Visitor, monkeypatch: pytest.Mon
         due, texts = [PAGE + start], []
         for address in due:
             texts.append(visitor.html(address))
-            cut = re.findall(r'(?:class="more"><a|<a class="button") href="(/m.*?)"', texts[-1])
+            cut = re.findall(r'(?:class="more"><a|rel="next") href="(/m.*?)"', texts[-1])
             due += {one.replace("&amp;", "&") for one in cut} - {*due}
         assert "Socket" not in texts[0]
         for title in ("Cable", "Socket", "Old idea", "Announce it"):
             assert title in "".join(texts)
     assert visitor.get(f"{PAGE}?under=gerivdb/Vault%237").status_code == 404
+
+
+@pytest.mark.long
+def test_each_page_shows_cycles_repeats_and_empty_plans() -> None:
+    harness = AgentHarness()
+    for _ in range(5):
+        harness.open("anna", "WAZAA", "Work")
+    bodies = "- [ ] #33\n- [ ] #34", "- [ ] #32\n- [ ] #35", "Depends on #35", "Depends on #34"
+    for number, body in enumerate(bodies, 32):
+        harness.rewrite("anna", f"WAZAA#{number}", body)
+    harness.rewrite("anna", PLAN, "- [ ] One: #30\n- [ ] Two: #30")
+    for number in (32, 33, 36):
+        harness.says("anna", f"WAZAA#{number}", "/ecos track")
+    visitor = Visitor(harness)
+
+    assert "WAZAA#36" in visitor.html("/")
+    assert "WAZAA#36" in visitor.html("/map")
+    for number in (29, 32, 33, 36):
+        assert f"WAZAA#{number}" in visitor.html(f"/map?plan=gerivdb/WAZAA/{number}")
+        for end in ("", "?view=board", "?view=graph", ".svg", ".json", "/work"):
+            assert visitor.get(f"/masters/gerivdb/WAZAA/{number}{end}").status_code == 200
+    assert "in a cycle" in visitor.html("/masters/gerivdb/WAZAA/32")
+    assert "has no work yet" in visitor.html("/masters/gerivdb/WAZAA/36?view=board")
+    assert "1 repeat" in visitor.html(PAGE)
+    harness.rewrite("anna", PLAN, "- [ ] Open\n- [ ] #31\n- [ ] #34, #35")
+    for number in (31, 34, 35):
+        harness.does(acts.CloseIssue, "anna", f"WAZAA#{number}")
+    for view in ("tree", "board"):
+        words = " ".join(visitor.html(f"{PAGE}?view={view}").split())
+        assert "= 2 of the 3 +&nbsp;1 that shares an entry" in words
 
 
 def plan_of(scene: test_forecast.Plan) -> Plan:

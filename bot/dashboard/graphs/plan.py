@@ -1,11 +1,12 @@
 """The graph of a plan: the items that have a dependency, and a list of the others."""
 
+from collections import Counter
 from collections.abc import Callable, Sequence
-from functools import cache
 from itertools import chain, pairwise
 from urllib.parse import urlencode
 
-from bot.dashboard.graphs.drawing import Edges, drawing, ends, fitting, item_texts
+from bot.dashboard.graphs.drawing import CARD, NODES, Edges, drawing, ends, fitting, item_texts
+from bot.dashboard.graphs.layout import MARGIN
 from bot.dashboard.page import Data
 from bot.dashboard.plan import Plan
 from bot.features.awareness.ranking import critical_path
@@ -18,10 +19,9 @@ LISTED = 25
 _ORDER = {status: nth for nth, status in enumerate(reversed(Status))}
 
 
-def graph(plan: Plan, query: dict[str, str], keep: Callable[[IssueId], bool] | None = None) -> Data:
-    """Items that fail the filter ``keep`` are drawn only beside one that passes. ``query`` is kept in links."""
+def graph(plan: Plan, query: dict[str, str], passes: Callable[[IssueId], bool]) -> Data:
+    """Items that fail the filter are drawn only beside one that ``passes``. ``query`` is kept in links."""
     work, path = plan.audience.work, critical_path(plan.master, plan.audience)
-    passes = cache(keep or (lambda _: True))
     waits, met = (
         {edge: fields for edge, fields in edges.items() if any(map(passes, edge))}
         for edges in _dependencies(plan, path)
@@ -34,12 +34,7 @@ def graph(plan: Plan, query: dict[str, str], keep: Callable[[IssueId], bool] | N
     others.sort(key=lambda one: _ORDER[work.status(one)])
 
     def node(item: IssueId) -> Data:
-        row = plan.row(item, drawn)
-        found = item_texts(row["item"])
-        found["lines"].append(row["work_status"])
-        faint = not passes(item)
-        marks = {"critical": item in path, "faint": faint, "count": 1, "url": row["item"]["url"]}
-        return row | found | marks
+        return _node(plan.row(item, drawn)) | {"critical": item in path, "faint": not passes(item)}
 
     passed = {name: value for name, value in query.items() if value and name != "view"}
     return drawing(edges, node) | {
@@ -49,6 +44,47 @@ def graph(plan: Plan, query: dict[str, str], keep: Callable[[IssueId], bool] | N
         "file": f"{plan.path}.svg?{urlencode(passed)}".removesuffix("?"),
         "board": f"{plan.path}?{urlencode({'view': 'board', **passed})}",
     }
+
+
+def with_all_items(
+    drawn: Data, plan: Plan, query: dict[str, str], passes: Callable[[IssueId], bool]
+) -> Data:
+    """The graph as its JSON was released: ``edges`` hold work up, and ``nodes`` stand for every item.
+
+    Those that the page does not draw lie below it. What exceeds ``NODES`` is counted in a node for each status.
+    """
+    shown = {(one["item"]["repository"], one["item"]["number"]) for one in drawn["nodes"]}
+    homes = plan.audience.state.repositories
+    rest = [
+        one
+        for one in filter(passes, plan.status)
+        if (str(homes[one.repo].snapshot.name), one.number) not in shown
+    ]
+    room = max(0, NODES - len(shown))
+    at = {"at": query["at"]} if "at" in query else {}
+    nodes = [_node(plan.row(one)) for one in rest[:room]] + [
+        _group(status, count, f"{plan.path}/work?{urlencode({'status': status, **at})}")
+        for status, count in Counter(map(plan.status.__getitem__, rest[room:])).items()
+    ]
+    (width, height), step = drawn["size"], CARD.height + MARGIN
+    return drawn | {
+        "size": [max(width, CARD.width + 2 * MARGIN), height + step * len(nodes)],
+        "nodes": drawn["nodes"]
+        + [one | {"at": [MARGIN, height + step * nth]} for nth, one in enumerate(nodes)],
+        "edges": [one for one in drawn["edges"] if one["kind"] != "met"],
+        "met": [one for one in drawn["edges"] if one["kind"] == "met"],
+    }
+
+
+def _node(row: Data) -> Data:
+    texts = item_texts(row["item"])
+    texts["lines"].append(row["work_status"])
+    return row | texts | {"critical": False, "faint": False, "count": 1, "url": row["item"]["url"]}
+
+
+def _group(status: str, count: int, url: str) -> Data:
+    texts = {"label": f"{count:,} more ({status})", "lines": [f"{count:,} more", "", status]}
+    return texts | {"item": None, "status": status, "critical": False, "count": count, "url": url}
 
 
 def _dependencies(plan: Plan, path: Sequence[IssueId]) -> tuple[Edges[IssueId], Edges[IssueId]]:

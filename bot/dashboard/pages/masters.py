@@ -8,7 +8,7 @@ from functools import partial
 
 from bot.dashboard.cache import Cache
 from bot.dashboard.filters import Filters
-from bot.dashboard.graphs.plan import graph
+from bot.dashboard.graphs.plan import graph, with_all_items
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
@@ -16,6 +16,7 @@ from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
 from bot.dashboard.plan_views.board import board
 from bot.dashboard.plan_views.burn_up import burn_up
 from bot.dashboard.plan_views.contents import Contents
+from bot.dashboard.plan_views.counts import counts
 from bot.dashboard.plan_views.tree import tree
 from bot.dashboard.signals import drafts, signal_row
 from bot.dashboard.translation import message
@@ -82,13 +83,15 @@ def _began(parts: Parts) -> Instant:
 
 def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     """The past has no texts but today's titles: their authors may have taken them back."""
+    contents = Contents(plan, choice.filters, texts=not as_of)
     data = {
         "view": choice.view,
         "page": choice.page,
         "filters": choice.filters.data(plan.audience),
         "summary": plan.summary(),
+        "counts": counts(contents),
         "burn_up": burn_up(plan),
-        **_view(choice, plan, as_of),
+        **_view(choice, contents, as_of),
         **(_lists(plan, as_of) if choice.twin else {}),
     }
     if as_of:
@@ -105,15 +108,18 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     }
 
 
-def _view(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
-    data, filters = Data(), choice.filters
+def _view(choice: _Choice, contents: Contents, as_of: str | None) -> Data:
+    data, filters, plan = Data(), choice.filters, contents.plan
     if choice.view == "graph" or choice.twin:
         query = filters.query | ({"at": as_of} if as_of else {})
-        data["graph"] = graph(plan, query, filters.passes(plan.audience) if filters else None)
+        drawn = graph(plan, query, contents.passes)
+        data["graph"] = (
+            with_all_items(drawn, plan, query, contents.passes) if choice.twin else drawn
+        )
     if choice.view == "tree":
-        data["tree"] = tree(Contents(plan, filters, texts=not as_of), choice.under, choice.page)
+        data["tree"] = tree(contents, choice.under, choice.page)
     if choice.view == "board":
-        data["board"] = board(Contents(plan, filters, texts=not as_of), choice.page)
+        data["board"] = board(contents, choice.page)
     return data
 
 

@@ -16,13 +16,8 @@ COLUMNS = (
 
 def board(contents: Contents, page: int) -> Data:
     """Ready items are in the order of ``ecos ready``, the longest waits first, and the newest of what has ended."""
-    plan = contents.plan
-    ended = (one for one in contents.parent if not plan.audience.open(one))
-    tasks = (one for one in contents.parts[plan.master] if isinstance(one, Task))
-    newest = sorted(ended, key=lambda one: (-plan.audience.since(one), one))
-    parts: list[Part] = [*plan.picture.open, *newest, *tasks]
     columns: dict[Status | None, list[Part]] = {status: [] for status in COLUMNS}
-    for part in filter(contents.matches, parts):
+    for part in filter(contents.matches, contents.listed):
         columns[contents.status(part)].append(part)
 
     def card(part: Part) -> Data:
@@ -40,4 +35,4 @@ def board(contents: Contents, page: int) -> Data:
             "more": len(found[start + size :]),
         }
 
-    return {"columns": [*starmap(column, columns.items())], "nested": len(contents.parts) > 1}
+    return {"columns": [*starmap(column, columns.items())]}

@@ -35,7 +35,8 @@ class Contents:
     """``parts``: those of the plan and of each item that has work, in the order of its text; parents come first.
 
     ``parent``: of an item that several contain, the one nearest to the plan. ``outside``: the open items that the plan
-    only waits for. Without ``texts``, tasks have no words.
+    only waits for. ``listed``: all of these items, the open ones first, and the plan's tasks. Without ``texts``, tasks
+    have no words.
     """
 
     def __init__(self, plan: Plan, filters: Filters, *, texts: bool = True) -> None:
@@ -55,6 +56,12 @@ class Contents:
                     if work.work_of(part) and not is_dropped(part, work.state):
                         queue.append(part)
         self.outside = [one for one in plan.picture.open if one not in self.parent]
+        ended = (one for one in self.parent if not work.is_open(one))
+        self.listed: list[Part] = [
+            *plan.picture.open,
+            *sorted(ended, key=lambda one: (-plan.audience.since(one), one)),
+            *(one for one in self.parts[plan.master] if isinstance(one, Task)),
+        ]
 
     def _parts(self, whole: IssueId, found: Progress) -> list[Part]:
         parts = list[Part]()
