@@ -29,6 +29,8 @@ NAMED = 10
 """Roll-ups that are named in the proposal; the others are counted."""
 LOOK_AGAIN = Duration(2_000)
 """How often the proposal checks whether the import has ended."""
+RENDER_GAP = Duration(10_000)
+"""After a slow rendering. It may lead to no write: the text is the same, GitHub refuses it, or a change replaces it."""
 STALLED = Duration(2 * HOUR)
 """The proposal's timeout for the next page of an import. GitHub's rate limit may stop an import for an hour."""
 
@@ -63,12 +65,15 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
 
 def rested(action: Refresh, context: Context) -> Instant:
     """Leaves a gap after the last write, so that further changes are written together."""
-    own = context.state.own.get((action.item, action.aspect))
+    own, rendered = (
+        context.state.own.get((action.item, action.aspect)),
+        context.rendered_at.get(action),
+    )
     if own is None and _awaits_import(action.item, context):
         return Instant(context.now + LOOK_AGAIN)
-    if own is None or is_ahead(own.at, context.now):
-        return Instant(0)
-    return Instant(own.at + context.limits.roll_up_gap)
+    gaps = (own.at if own else None, context.limits.roll_up_gap), (rendered, RENDER_GAP)
+    ends = (at + gap for at, gap in gaps if at is not None and not is_ahead(at, context.now))
+    return Instant(max(ends, default=0))
 
 
 def _awaits_import(item: IssueId, context: Context) -> bool:

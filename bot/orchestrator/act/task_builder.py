@@ -95,7 +95,10 @@ async def worded(task: Task, context: Context, inputs: Mapping[Message, object])
     if not (isinstance(task.action, Refresh) and context.is_slow(item)):
         return _worded(task, audience)
     rendered = await context.rendered(lambda words: _worded(task, replace(audience, words=words)))
-    return rendered if all(map(is_, setting(state), setting(context.state))) else None
+    if not all(map(is_, setting(state), setting(context.state))):
+        return None
+    context.rendered_at[task.action] = context.now
+    return rendered
 
 
 def _worded(task: Task, audience: Audience) -> Task:

@@ -31,6 +31,7 @@ from bot.orchestrator.runtime.own_entries import OwnEntries
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.scheduler import Result, Scheduler, Signal
 from bot.orchestrator.runtime.text_cache import TextCache
+from bot.record.action import Refresh
 from bot.record.entry import Committed, Proposal
 from bot.record.inbound import (
     Inbound,
@@ -119,6 +120,8 @@ class Context:
         self._latest = Instant(0)
         self._reader = ThreadPoolExecutor(1, thread_name_prefix="reader")
         self._renderer = ThreadPoolExecutor(1, thread_name_prefix="renderer")
+        self.rendered_at: dict[Refresh, Instant] = {}
+        """When each slow text was last rendered for a write."""
         self._told: dict[Index, Signal] = {}
         self._late: dict[tuple[str, str, bytes], Signal] = {}
         self._undecided: dict[str, list[Signal]] = {}

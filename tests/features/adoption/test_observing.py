@@ -9,8 +9,9 @@ from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.simulation import event_loop
 from bot.orchestrator.runtime import context
+from bot.record import codec
 from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Received
+from bot.record.payload import Failed, Received
 from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.conftest import LONG
 from tests.features.native.test_native import native
@@ -70,6 +71,22 @@ def test_with_many_links_the_proposal_is_rendered_in_a_thread(
         assert "issues/31" not in "".join(harness.shown(FIRST)), "it was hidden while rendering"
         harness.wait(200)
     assert "WAZAA" not in "".join(harness.shown(FIRST))
+
+
+def test_a_slow_text_that_github_refuses_is_not_rendered_after_each_change(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(context, "MANY_LINKS", 0)
+    harness = planned(Rule(Status(404), "*", "/issues/29/comments$", times=100))
+    harness.flow()
+    harness.wait(HOUR)
+    before = harness.state.applied
+    for nth in range(8):
+        harness.act(acts.EditIssue("anna", place("FLUENCE#20").repo, 20, f"Title {nth}"))
+        harness.wait(1_000)
+    harness.wait(HOUR)
+    ends = [codec.decode(one.entry) for one in harness.history.read(before)]
+    assert sum(isinstance(one, Failed) for one in ends) == 2, "for the first change and the last"
 
 
 def test_it_writes_one_comment_in_the_first_master_issue_that_it_reaches() -> None:
