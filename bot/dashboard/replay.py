@@ -33,8 +33,15 @@ _UNREAD = ("versions", "turned")
 
 def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
     """It has what is linked to ``master``, and what the status and the rank of its work depend on."""
+    return _around(master, _folded(ledger, upto))
+
+
+def _folded(ledger: Reading, upto: Index) -> State:
     start = from_snapshot(ledger, upto) or State()
-    state = with_entries(fold_to(ledger.rows(start.applied), upto, start, _UNREAD), ledger)
+    return with_entries(fold_to(ledger.rows(start.applied), upto, start, _UNREAD), ledger)
+
+
+def _around(master: IssueId, state: State) -> State:
     view = counting_unknown(state) if scanned(state) else state.branch()
     TRACKED.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
@@ -72,7 +79,8 @@ def main(path: str) -> None:
     if asked := sys.stdin.readline().split():  # nothing, if the bot has ended
         upto, repo, number = map(int, asked)
         with LedgerReader(Path(path)) as ledger:
-            state = replayed(ledger, Index(upto), IssueId(RepoId(repo), number))
+            whole = _folded(ledger, Index(upto))  # kept, since freeing it takes long
+        state = _around(IssueId(RepoId(repo), number), whole)
         sys.stdout.buffer.write(snapshot.save(state))
         sys.stdout.flush()
     os._exit(0)  # Python would take long to clean up
