@@ -93,6 +93,12 @@ async def serve() -> None:
 
 if __name__ == "__main__":
     structlog.configure(
+        # The default prints the locals of a traceback, and with them the whole state.
+        processors=[
+            structlog.dev.ConsoleRenderer(
+                colors=False, exception_formatter=structlog.dev.plain_traceback
+            )
+        ],
         wrapper_class=structlog.make_filtering_bound_logger("warning"),
         logger_factory=structlog.PrintLoggerFactory(sys.stderr),
     )
