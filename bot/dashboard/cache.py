@@ -16,6 +16,7 @@ import structlog
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
 from bot.dashboard.titles import Titles
+from bot.features.awareness.open_work import Habits, habits
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
@@ -61,6 +62,7 @@ class Cache:
         self._slots: defaultdict[str, dict[Hashable, _Slot]] = defaultdict(dict)
         self._jobs, self._turn = Jobs[_Result](at_once=2), asyncio.Lock()
         self._oldest = Index(0)
+        self._habits: tuple[Instant, Habits] | None = None
         self.renewals = 0
 
     async def get(self, name: Hashable, viewer: Viewer, compute: Compute, kind: str = "") -> Data:
@@ -118,13 +120,23 @@ class Cache:
 
         audience = replace(viewer.audience, words=words, titled=set())
         state, at = audience.state, audience.now or self._parts.now()
-        data, took = await in_thread(_timed, compute, replace(viewer, audience=audience))
+        reader = replace(viewer, audience=audience, habits=await self._shared_habits())
+        data, took = await in_thread(_timed, compute, reader)
         read = {text for text, content in texts.items() if content is not None}
         items = [item for item in audience.titled if item in state.items]
         result = _Result(data, state.applied, at, max(LEAST_REST, REST * took), read, items)
         if slot.result is None or slot.result.applied <= state.applied:
             slot.result = result
         return result
+
+    async def _shared_habits(self) -> Habits | None:
+        """They sum up a year, and take longer than the rest of a plan's page. So they may be as old as a result."""
+        state, now = self._parts.state, self._parts.now()
+        if len(state.items) < LARGE:
+            return None
+        if self._habits is None or not 0 <= now - self._habits[0] < OLDEST:
+            self._habits = now, await in_thread(habits, state, now)
+        return self._habits[1]
 
     async def _renew(self, slot: _Slot, old: _Result) -> None:
         await asyncio.sleep((old.rest - max(0, self._parts.now() - old.at)) / 1000)

@@ -15,7 +15,8 @@ from bot.state.model import State
 from bot.text.relations import unaccented
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.status import Status, may_have
+from bot.work.order import may_have
+from bot.work.status import Status, Work
 
 LONGEST, MOST_WORDS = 300, 20
 STATUSES = tuple(one.value for one in reversed(Status))
@@ -91,8 +92,9 @@ class Filters:
     def terms(self, state: State) -> list[Term]:
         return [Term(one, _items(one, state)) for one in dict.fromkeys(searchable(self.q).split())]
 
-    def candidates(self, state: State) -> list[ItemSnapshot]:
+    def candidates(self, work: Work) -> list[ItemSnapshot]:
         """All items that may pass. It is much faster than to test each; it does not look at ``q``."""
+        state = work.state
         items: Iterable[ItemSnapshot] = state.items.values()
         if self.label:
             label, marks = label_digest(self.label), MARKS.of(state).items()
@@ -103,7 +105,7 @@ class Filters:
         if self.repository:
             repos = self.repositories(state)
             items = (one for one in items if one.id.repo in repos)
-        return [*(may_have(Status(self.status), items) if self.status else items)]
+        return [*(may_have(Status(self.status), items, work) if self.status else items)]
 
     def passes(self, audience: Audience) -> Callable[[IssueId], bool]:
         """The test for an item. An item that the audience does not know fails, unless there is no filter."""

@@ -9,6 +9,7 @@ from bot.api.calls import Calls
 from bot.cluster.group.service import GroupService
 from bot.cluster.untrusted.service import PbftService
 from bot.errors import Outage, UserMistake
+from bot.features.awareness.open_work import Habits
 from bot.features.claims.runs.service.reports import Reports
 from bot.features.sessions.yjs.service import Sessions
 from bot.log.history import Reading
@@ -69,6 +70,7 @@ class Viewer:
 
     An ``operator`` may see figures of the whole installation, but no more repositories than others. On a
     dashboard that shows everything, everybody may. Only a viewer who ``operates`` may also act as an operator.
+    ``habits``: those of all repositories, if the cache has them.
     """
 
     user: Actor | None
@@ -77,6 +79,7 @@ class Viewer:
     audience: Audience
     role: Callable[[RepoId], Awaitable[Permission]]
     operates: bool = False
+    habits: Habits | None = None
 
     async def may(self, needed: Permission, repo: RepoId) -> bool:
         """Whether to show what needs this role. Not if GitHub cannot say."""

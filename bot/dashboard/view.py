@@ -90,6 +90,9 @@ class _Rows(Window[Key, Value]):
     def get(self, key: Key, default: Any = None) -> Any:
         return self._whole.get(key, default) if self._sees(key) else default
 
+    def __contains__(self, key: Any) -> bool:
+        return self._sees(key) and key in self._whole
+
     def __iter__(self) -> Iterator[Key]:
         return filter(self._sees, self._whole)
 

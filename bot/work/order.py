@@ -5,12 +5,13 @@ from functools import cache
 from itertools import islice
 
 from bot.frozen import dataclass
-from bot.record.snapshots import USUAL_PRIORITY
+from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
 from bot.state.cycles import components
 from bot.state.feature_tables.claims import marked
 from bot.state.feature_tables.plans import DIGESTS
 from bot.state.model import State
-from bot.vocabulary import Instant, IssueId, RepoId
+from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
+from bot.work.changes import TABLES
 from bot.work.graph import reached
 from bot.work.plan import scope
 from bot.work.status import TAKEN, Status, Work, is_workable
@@ -141,6 +142,31 @@ def open_items(work: Work, plan: IssueId | None = None) -> Iterable[IssueId]:
     if plan is not None:
         return scope(plan, work)
     return (one for one in work.state.items if is_backlog(one, work))
+
+
+def may_have(status: Status, items: Iterable[ItemSnapshot], work: Work) -> Iterable[ItemSnapshot]:
+    """``items`` without most of those that lack ``status``. It is much faster than to ask for the status of each."""
+    state = work.state
+    states = {
+        Status.DONE: (ItemState.CLOSED, ItemState.MERGED),
+        Status.DROPPED: (ItemState.CLOSED,),
+        Status.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
+    }.get(status, (ItemState.OPEN,))
+    items = (one for one in items if one.state in states)
+    if status in (Status.DONE, Status.READY):
+        return items
+    if status is Status.BLOCKED:
+        return (one for one in items if one.id in state.links_of)
+    # Without links and rows in these tables, an issue in a usual repository is ready or done.
+    special = {*state.links_of, *work.masters}.union(*(table.of(state) for table in TABLES))
+    homes = state.repositories.items()
+    usual = {repo for repo, one in homes if one.installation and not one.snapshot.archived}
+    issue = ItemKind.ISSUE
+    return (
+        one
+        for one in items
+        if one.kind is not issue or one.id in special or one.id.repo not in usual
+    )
 
 
 def sort_out(items: Iterable[IssueId], work: Work) -> Sorted:

@@ -3,9 +3,9 @@
 :data:`STATUS_OF` says which status each reason leads to. An item has the first status that one of its reasons gives.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from enum import StrEnum
-from functools import cache
+from functools import cache, cached_property
 from operator import attrgetter
 
 from bot.frozen import dataclass
@@ -160,16 +160,6 @@ def is_dropped(item: IssueId, state: State) -> bool:
     return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DROPPED
 
 
-def may_have(status: Status, items: Iterable[ItemSnapshot]) -> Iterator[ItemSnapshot]:
-    """``items`` without those whose state on GitHub rules out ``status``."""
-    states = {
-        Status.DONE: (ItemState.CLOSED, ItemState.MERGED),
-        Status.DROPPED: (ItemState.CLOSED,),
-        Status.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
-    }.get(status, (ItemState.OPEN,))
-    return (one for one in items if one.state in states)
-
-
 def is_workable(item: IssueId, state: State) -> bool:
     """Whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
     known, home = state.items.get(item), state.repositories.get(item.repo)
@@ -190,6 +180,12 @@ class Work(Graph):
         self._unmet: dict[IssueId, tuple[Dependency, ...]] = {}
         self._standings: dict[IssueId, Standing] = {}
         self._holds: dict[RepoId, Mapping[str, str]] = {}
+
+    @cached_property
+    def all_open(self) -> list[ItemSnapshot]:
+        """Also those that the viewer does not see. It reads all items."""
+        is_open = ItemState.OPEN
+        return [one for one in self.state.items.values() if one.state is is_open]
 
     def is_open(self, item: IssueId) -> bool:
         known = self.state.items.get(item)
@@ -301,6 +297,8 @@ class Work(Graph):
 
     def original(self, item: IssueId) -> IssueId:
         """The original of an item that was closed as a duplicate; for any other item, the item itself."""
+        if not self.near(item).originals:
+            return item
         at, seen = item, {item}
         while (originals := self.near(at).originals) and is_dropped(at, self.state):
             at = min(originals)

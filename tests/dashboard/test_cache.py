@@ -129,3 +129,17 @@ def test_the_first_visitor_finds_the_work_done(
     monkeypatch.setattr(Titles, "_read", None)
     assert not is_closed(anna)
     assert anna.json("/search?q=chore")["rows"]
+
+
+def test_usual_durations_are_found_once_a_minute(large: AgentHarness) -> None:
+    dashboard, found = dashboard_of(large), list[object]()
+
+    def note(viewer: Viewer) -> Data:
+        found.append(viewer.habits)
+        return {}
+
+    for name, pause in enumerate((0, 10_000, cache.OLDEST)):
+        large.wait(pause)
+        viewer, _ = large.run(dashboard.viewers.of(None))
+        large.run(dashboard.parts.kept(cache.Cache).get(name, viewer, note))
+    assert found[0] is found[1] is not found[2]

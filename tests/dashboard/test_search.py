@@ -67,7 +67,7 @@ def test_the_candidates_include_all_that_pass(harness: AgentHarness) -> None:
     ):
         filters = Filters("", *asked)
         passed = {*filter(filters.passes(audience), audience.state.items)}
-        assert passed <= {one.id for one in filters.candidates(audience.state)}, asked
+        assert passed <= {one.id for one in filters.candidates(audience.work)}, asked
 
 
 def test_pages_keep_the_filters(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -18,7 +18,7 @@ from bot.orchestrator.sync import follow_up
 from bot.record.policy import Agent
 from bot.vocabulary import RepoName
 from bot.work import board
-from bot.work.order import open_items, sort_out
+from bot.work.order import may_have, open_items, sort_out
 from bot.work.status import Status, Work, for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
@@ -129,6 +129,8 @@ def check_what_is_kept(play: Play) -> None:
     for name in (one for one in play.items + play.pulls if not one.startswith("Vault")):
         play.statuses.add(work.status(harness.id(name)))
         assert ("blocked" in harness.labels(name)) == bool(work.blockers(harness.id(name))), "label"
+    for item in (one for one in harness.state.items.values() if work.sees(one.id.repo)):
+        assert [*may_have(work.status(item.id), [item], work)], "search"
 
 
 def check_what_is_asked(play: Play) -> None:

@@ -57,7 +57,7 @@ async def overview(viewer: Viewer, request: Request) -> Data:
 
 
 def _overview(viewer: Viewer) -> Data:
-    audience, found = viewer.audience, signals(viewer.audience)
+    audience, found = viewer.audience, signals(viewer.audience, viewer.habits)
     known = filter(audience.state_of, dict.fromkeys(masters_in_order(audience.state)))
     plans = [Plan(one, viewer) for one in known]
     threads = sorted({one.item for one in OPEN.of(audience.state).values()})
@@ -109,7 +109,7 @@ def _reviews(viewer: Viewer, planned: set[IssueId], listed_elsewhere: set[IssueI
         unplanned = planned.isdisjoint((pull, *closes))
         return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
 
-    opened = (one.id for one in state.items.values() if one.is_open_pull)
+    opened = (one.id for one in audience.work.all_open if one.is_open_pull)
     pulls = {one for one in opened if _awaits_review(one, audience)} - listed_elsewhere
     order = order_of(heapq.nsmallest(LISTED, pulls, key=rank), audience, rank)
     steps = [one for one in (*order.free, *order.stopped) if one.item in pulls]

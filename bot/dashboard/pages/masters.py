@@ -96,7 +96,7 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     }
     if as_of:
         return data
-    found = signals_of(plan.master, plan.audience)
+    found = signals_of(plan.master, plan.audience, plan.viewer.habits)
     return data | {
         "checks": plan.checks(),
         "silences": plan.silences(),

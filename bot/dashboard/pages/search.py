@@ -46,7 +46,7 @@ def _results(filters: Filters, page: int, titles: Titles, viewer: Viewer) -> Dat
 def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[IssueId]:
     """The items with all words of the search, in order. Most that fail another filter are left out."""
     state, named = viewer.audience.state, set[IssueId]()
-    items = filters.candidates(state)
+    items = filters.candidates(viewer.audience.work)
     if terms := filters.terms(state):
         pairs: _Titled = zip(items, titles.searchable(items), strict=True)
         for term in terms:

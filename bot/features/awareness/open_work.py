@@ -1,7 +1,7 @@
 """Queries about open work that the awareness rules need besides the model: times, chains and usual durations."""
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
@@ -9,11 +9,14 @@ from bot.record.link import Link
 from bot.state.cycles import components
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.claims import CLAIMS, marked
+from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.plan import progress
 from bot.work.status import is_done
 
 HABIT_DAYS, HABIT_ITEMS, HABIT_SHARE = 365, 10, 85
+Habits = Mapping[tuple[RepoId, ItemKind], int]
+"""See :meth:`OpenWork.habit`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +37,7 @@ class Neighbors:
 class OpenWork:
     """``watched``: the repositories that send webhooks to ecos, and in which people can work."""
 
-    def __init__(self, audience: Audience) -> None:
+    def __init__(self, audience: Audience, known: Habits | None = None) -> None:
         self.audience, self.state, self.model = audience, audience.state, audience.work
         self.now = audience.now or self.state.recorded_at
         self.seen = {repo for repo in self.state.repositories if audience.may_name(repo)}
@@ -48,7 +51,7 @@ class OpenWork:
         self._work: dict[IssueId, set[IssueId]] = {}
         self._chains: dict[IssueId, tuple[int, int, IssueId]] = {}
         self._numbered: dict[IssueId, int] = {}
-        self._habits: dict[tuple[RepoId, ItemKind], int] | None = None
+        self._habits = known
 
     def around(self, item: IssueId) -> Neighbors:
         if (known := self._around.get(item)) is None:
@@ -143,14 +146,19 @@ class OpenWork:
     def habit(self, item: IssueId) -> int | None:
         """The days within which the repository closes most items of this kind; ``None`` if there are too few."""
         if self._habits is None:
-            took = defaultdict[tuple[RepoId, ItemKind], list[int]](list)
-            since, start = self.state.since, self.now - HABIT_DAYS * DAY
-            for one in self.state.items.values():
-                if one.state is not ItemState.OPEN and (end := since.get(one.id, start)) > start:
-                    took[one.id.repo, one.kind].append((end - one.created_at) // DAY + 1)
-            self._habits = {
-                key: sorted(days)[len(days) * HABIT_SHARE // 100]
-                for key, days in took.items()
-                if len(days) >= HABIT_ITEMS
-            }
+            self._habits = habits(self.state, self.now)
         return self._habits.get((item.repo, self.state.items[item].kind))
+
+
+def habits(state: State, now: Instant) -> Habits:
+    """It reads all items. Each figure depends on those of its own repository alone."""
+    took = defaultdict[tuple[RepoId, ItemKind], list[int]](list)
+    since, start = state.since, now - HABIT_DAYS * DAY
+    for one in state.items.values():
+        if one.state is not ItemState.OPEN and (end := since.get(one.id, start)) > start:
+            took[one.id.repo, one.kind].append((end - one.created_at) // DAY + 1)
+    return {
+        key: sorted(days)[len(days) * HABIT_SHARE // 100]
+        for key, days in took.items()
+        if len(days) >= HABIT_ITEMS
+    }

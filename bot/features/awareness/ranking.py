@@ -4,14 +4,14 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.features.awareness import concerns
-from bot.features.awareness.open_work import OpenWork
+from bot.features.awareness.open_work import Habits, OpenWork
 from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLDS, open_question
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import Instant, IssueId, ItemState, Language
+from bot.vocabulary import Instant, IssueId, Language
 
 TEXTS = Texts(__file__)
 LINES, LINES_OF_A_RULE = 7, 3
@@ -41,11 +41,10 @@ _IDLE = {
 """These rules all say that an item makes no progress, so an item gets only the first that applies."""
 
 
-def signals(audience: Audience) -> list[Signal]:
+def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
     """All signals that are not silenced, most urgent first. Reads every item: call it off the event loop."""
-    work = OpenWork(audience)
-    known = audience.state.items.values()
-    items = {one.id for one in known if one.state is ItemState.OPEN and one.id.repo in work.seen}
+    work = OpenWork(audience, habits)
+    items = {one.id for one in audience.work.all_open if one.id.repo in work.seen}
     planned = work.under(work.masters & items)
     linked = {one for one in items if one in audience.state.links_of}
     parents = {one for item in linked for one in work.around(item).parents}
@@ -56,11 +55,11 @@ def signals(audience: Audience) -> list[Signal]:
     return _ranked((*found, *unapproved, *concerns.orphans(items, planned, work)), work)
 
 
-def signals_of(master: IssueId, audience: Audience) -> list[Signal]:
+def signals_of(master: IssueId, audience: Audience, habits: Habits | None = None) -> list[Signal]:
     """The signals about ``master`` and its work."""
     if not audience.readable(master) or master not in audience.state.items:
         return []
-    work = OpenWork(audience)
+    work = OpenWork(audience, habits)
     items = work.under([master]) if audience.open(master) else set()
     return _ranked(_found(items, items, {master, *_closed_parts(items, work)}, work), work)
 
