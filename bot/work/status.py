@@ -14,6 +14,7 @@ from bot.record.link import Link, Origin
 from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import moved_at
+from bot.state.feature_tables.attempts import Need, need_of
 from bot.state.feature_tables.branches import has_change_of, is_on_side_branch
 from bot.state.feature_tables.claims import Stage, Taken, marked, taken
 from bot.state.feature_tables.holds import excess_releases, open_question
@@ -53,6 +54,7 @@ class Why(StrEnum):
     QUESTION = "question"
     DROP_PROPOSED = "drop-proposed"
     GIVEN_BACK = "given-back"
+    STOPPED = "stopped"
     LABEL = "label"
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
@@ -79,6 +81,7 @@ STATUS_OF = {
     Why.QUESTION: Status.ON_HOLD,
     Why.DROP_PROPOSED: Status.ON_HOLD,
     Why.GIVEN_BACK: Status.ON_HOLD,
+    Why.STOPPED: Status.ON_HOLD,
     Why.LABEL: Status.ON_HOLD,
     Why.DUPLICATE: Status.ON_HOLD,
     Why.PARENT_DROPPED: Status.ON_HOLD,
@@ -220,6 +223,8 @@ class Work(Graph):
             yield Reason(why, asker=str(question.by))
         if excess_releases(item, self.state):
             yield Reason(Why.GIVEN_BACK)
+        if need_of(item, self.state) is Need.STOPPED:
+            yield Reason(Why.STOPPED)
         yield from (Reason(Why.LABEL, label=one) for one in self._hold_labels(item))
         if self.is_linked(item):
             originals = sorted(self.near(item).originals)

@@ -15,11 +15,12 @@ from bot.features.claims.tools.screening import HIDDEN
 from bot.messaging.events.formats import timestamp
 from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.attempts import AGENT_RUNS, need_of
+from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.text.skills import label_digest
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.order import Selection
+from bot.work.status import Status
 
 ADVICE = {
     "unvouched": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
@@ -124,7 +125,10 @@ class Choice:
         )
         items = (*self._repairs, *(rank.item for rank in found.ready))
         reasons = Counter(ADVICE.get(self._reason(item, barrier(item))) for item in items)
-        counts = found.counts()
+        held = found.having(Status.ON_HOLD)
+        stopped = sum(need_of(item, self._state) is Need.STOPPED for item in held)
+        reasons += Counter({ADVICE["stopped"]: stopped})
+        counts = found.counts() | {"on_hold": len(held) - stopped}
         names = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
         names["retry"] = self._retry({item.repo for item in items})
         parts = [f"{count} {text.format_map(names)}" for text, count in reasons.items() if text]
