@@ -200,6 +200,8 @@ class Attempt:
             while (lock := self._files.lock()) is None:  # noqa: ASYNC110 another process may hold it
                 await asyncio.sleep(0.05)
             with closing(lock):
+                with suppress(OSError), closing(Log(self._files.log)) as log:
+                    log.add(f"=== attempt {self.job.attempt}")
                 result = await self._outcome()
                 with suppress(
                     OSError

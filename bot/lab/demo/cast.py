@@ -60,6 +60,9 @@ class Cast:
             case "done":
                 token = self._claims.get((agent, item))
                 await self._retried(partial(self._call, agent, "done", item=item, token=token))
+            case "ask":
+                asked = {"question": act.fields["body"], "token": self._claims.get((agent, item))}
+                await self._retried(partial(self._call, agent, "ask", item=item, **asked))
             case "take-over":
                 await self._take_over(agent, item)
             case _:

@@ -103,6 +103,7 @@ class Lab:
     scripts: Scripts
     profiles: dict[str, dict[str, Any]]
     seen: Callable[[Event], None] = lambda event: None
+    timeout: float = STILL_S
     _runners: int = 0
 
     def act(self, act: acts.Act) -> Effect:
@@ -194,9 +195,11 @@ class Lab:
             progress = store.issues, store.comments, [len(one.events) for one in runners]
             if progress != seen:
                 seen, since = progress, time.monotonic()
-            elif time.monotonic() > since + STILL_S:
+            elif time.monotonic() > since + self.timeout:
                 last = [one.events[-3:] for one in runners]
-                raise Outage(f"nothing has happened for {STILL_S:.0f} s; the last events: {last}")
+                raise Outage(
+                    f"nothing has happened for {self.timeout:.0f} s; the last events: {last}"
+                )
             self.person.look()
             for one in runners:
                 if one.ended and not condition():

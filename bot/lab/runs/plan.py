@@ -3,6 +3,7 @@
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from math import inf
 
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.check import BROKEN
@@ -80,14 +81,16 @@ class Plan:
     tell: Callable[[str], None]
     watched: bool = False
     events: list[Event] = field(default_factory=list)
+    _steps: dict[str, list[Step]] = field(default_factory=dict)
 
     async def play(self) -> tuple[str, ...]:
         """Returns what went otherwise than it must. Raises Outage if the work stops."""
         lab, person = self.lab, self.lab.person
         for item, steps in SCRIPTS.items():
-            lab.scripts.set(
-                item, *(replace(one, seconds=self.watched * WATCHED_S) for one in steps)
-            )
+            self._steps[item] = [replace(one, seconds=self.watched * WATCHED_S) for one in steps]
+            lab.scripts.set(item, *self._steps[item])
+        if self.watched:
+            lab.timeout = inf  # a visitor may stop the work for any time
         lab.profiles[PROFILE]["silence"] = "4s"
         person.answers[QUESTION], person.reviews[REVIEWED] = ANSWER, REVIEW
         person.waits = dict(zip(CONFLICTING, reversed(CONFLICTING), strict=True))
@@ -110,6 +113,8 @@ class Plan:
         }
 
     def _seen(self, event: Event) -> None:
+        if event.get("ending") == Ending.STOPPED:
+            self._repeat(event["item"])
         self.events.append(event)
         slot, item = f"slot {event['slot']}", event["item"]
         if event["event"] == "started":
@@ -120,6 +125,14 @@ class Plan:
             self.tell(f"{slot} ends {item}: {event['detail']}")
         elif event["event"] == "notice":
             self.tell(event["detail"])
+
+    def _repeat(self, item: str) -> None:
+        """The next agent does again what a visitor has interrupted, so that the story goes on as written."""
+        last = [one["event"] for one in self.events if one["item"] == item][-1:]
+        if last == ["started"] and (steps := self._steps.get(item)):
+            done = len(self.lab.scripts.starts(item))
+            steps[done:done] = steps[done - 1 : done]
+            self.lab.scripts.set(item, *steps)
 
     def _unfinished(self) -> Iterator[str]:
         """Each line that an agent wrote last must be on the default branch."""

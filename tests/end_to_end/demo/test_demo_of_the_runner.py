@@ -1,10 +1,15 @@
 """``ecos demo --story run``."""
 
+import asyncio
 import subprocess
 from pathlib import Path
 
 import pytest
 
+from bot.cli.lab.stories import read_story, story_path
+from bot.lab.runs.lab import run_lab
+from bot.lab.runs.plan import Plan
+from bot.lab.sandbox import acts
 from tests.end_to_end.demo.test_demo import demo, report
 
 
@@ -32,3 +37,22 @@ def test_faults_are_refused() -> None:
 
     assert ended.returncode == 2
     assert "leave out --chaos" in ended.stderr
+
+
+@pytest.mark.long
+async def test_a_visitor_may_stop_an_agent(tmp_path: Path) -> None:
+    async with run_lab(tmp_path, read_story(story_path("run"))) as lab:
+        plan = Plan(lab, lambda line: None, watched=True)
+        playing = asyncio.create_task(plan.play())
+        for command, awaited in (
+            ("stop", lambda: lab.scripts.starts("shop/db#1")),
+            ("release", lambda: any(one.get("ending") == "stopped" for one in plan.events)),
+        ):
+            while not awaited():
+                assert not playing.done()
+                await asyncio.sleep(0.05)
+            lab.act(acts.Comment(lab.person.login, "shop/db", 1, f"/ecos {command}"))
+        assert await playing == ()
+        log = (lab.folder / "runner/logs/shop+db+1.log").read_text("utf-8")
+        assert log.startswith("=== attempt 1\n")
+        assert "\n=== attempt 2\n" in log

@@ -66,6 +66,7 @@ def test_the_demo_shows_what_it_promises() -> None:
         assert "19 of 29 done" in roll_up
         assert set(re.findall(r"claimed by <code>(\w+)", roll_up)) == {"wazaa", "fluence", "kiva"}
         assert shown.visitor.get(dashboard).text.count("likely by") == 5
+        assert "devtools asks:" in shown.visitor.get(dashboard).text
 
         pull, checks = shown.opened(gate)
         merge = {"as": "gerivdb", "do": "merge"}

@@ -1342,6 +1342,7 @@ acts:
       - doing: Grant credits for each stream
   - {at: 2025-11-06T09:05:00Z, by: kiva, claim: "ECOYSTEM#249", for: 7d}
   - {at: 2025-11-06T09:20:00Z, by: devtools, claim: "DevTools#176", for: 7d}
+  - {at: 2025-11-06T09:35:00Z, by: devtools, ask: "DevTools#176", body: "Does a flaky test block merges again after its week, even if its issue is still open?"}
   - {at: 2025-11-06T09:40:00Z, by: gerivdb, comment: "KIVA#48", body: /ecos docs --link-theory}
 
 expect:

@@ -136,6 +136,7 @@ VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
 AGENT_VERBS: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {
     "claim": ((), ("for",)),
     "done": ((), ()),
+    "ask": (("body",), ()),
     "session": (("notes",), ("strategy", "dies")),
     "take-over": ((), ()),
 }
