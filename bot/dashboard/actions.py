@@ -189,3 +189,10 @@ ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | None]]] = {
     "/actions/resume": partial(_pause, paused=False),
 }
 """Each returns the page to show next; ``None``: the one that had the form."""
+CONFIRMATIONS = {
+    "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
+    "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
+    "/actions/reject": message("The draft is rejected."),
+    "/actions/release": message("The issue no longer waits for you."),
+}
+"""For the actions after which their row is gone."""

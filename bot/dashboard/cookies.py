@@ -13,7 +13,7 @@ from starlette.responses import Response
 from bot.record.snapshots import Actor
 from bot.vocabulary import Instant
 
-LIFETIMES = {"user": 12 * 3600, "sign-in": 600}
+LIFETIMES = {"user": 12 * 3600, "sign-in": 600, "done": 30}
 """Seconds, for each kind of cookie."""
 
 

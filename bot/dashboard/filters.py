@@ -31,10 +31,11 @@ def searchable(text: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Term:
-    """A word of a search. It finds the titles that contain it, and the items that it ``names``."""
+    """A word of a search. It finds the titles that contain it, the items that it ``names``, and all in its ``repos``."""
 
     word: str
     names: frozenset[IssueId]
+    repos: frozenset[RepoId]
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +91,8 @@ class Filters:
         return _named(self.repository, state)
 
     def terms(self, state: State) -> list[Term]:
-        return [Term(one, _items(one, state)) for one in dict.fromkeys(searchable(self.q).split())]
+        words = dict.fromkeys(searchable(self.q).split())
+        return [Term(one, items_named(one, state), _named(one, state)) for one in words]
 
     def candidates(self, work: Work) -> list[ItemSnapshot]:
         """All items that may pass. It is much faster than to test each; it does not look at ``q``."""
@@ -117,7 +119,9 @@ class Filters:
 
         def has_terms(item: IssueId) -> bool:
             title = searchable(audience.title_words(item) or "")
-            return all(one.word in title or item in one.names for one in terms)
+            return all(
+                one.word in title or item in one.names or item.repo in one.repos for one in terms
+            )
 
         return lambda item: (
             item.repo in repos
@@ -139,7 +143,7 @@ def _named(name: str, state: State) -> frozenset[RepoId]:
     )
 
 
-def _items(word: str, state: State) -> frozenset[IssueId]:
+def items_named(word: str, state: State) -> frozenset[IssueId]:
     """The items for ``12``, ``#12``, ``api#12``, ``acme/api#12``, or an address on GitHub."""
     if (found := _NUMBER.fullmatch(word) or _ADDRESS.fullmatch(word)) is None:
         return frozenset()

@@ -44,7 +44,8 @@ class Forecast:
     """``p50`` and ``p85`` are both days or both absent. ``held`` of ``past`` earlier forecasts met their P85.
 
     Plain text: ``summary`` is one sentence with ``p85``, or why there is none. ``details`` say what it rests on.
-    ``record`` says how often earlier forecasts held, and is empty without dates.
+    ``record`` says how often earlier forecasts held, and is empty without dates. ``so_far``: the pace, if it is too
+    early for a date.
     """
 
     summary: str
@@ -54,6 +55,7 @@ class Forecast:
     details: tuple[str, ...] = ()
     past: int = 0
     held: int = 0
+    so_far: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,7 +207,11 @@ def _forecast(
     estimate = days_until(sum(counts), pace, chain)
     details = tuple(say(text) % values for text, values in _basis(pace, counts, chain))
     if isinstance(estimate, Refusal):
-        return Forecast(say(_REASONS[estimate]) % _LIMITS, details=details)
+        reason = say(_REASONS[estimate]) % _LIMITS
+        if estimate is Refusal.LITTLE_HISTORY and (so_far := _so_far(history, today, language)):
+            summary = say(message("Too early for a date: %(pace)s.")) % {"pace": so_far}
+            return Forecast(summary, details=(*details, reason), so_far=so_far)
+        return Forecast(reason, details=details)
     p50, p85 = (Instant((today + days) * DAY) for days in estimate)
     dates = {"early": day(p50), "late": day(p85)}
     summary = say(_LIKELY) % dates
@@ -237,6 +243,18 @@ _LEFT = (
     message("Tasks without an issue: %(count)s."),
     message("Blockers outside the plan: %(count)s."),
 )
+
+
+def _so_far(history: History, today: int, language: Language) -> str:
+    """From the window's first finished item until today; empty if it has none."""
+    if not (recent := [one for one in history.finished if today - 7 * WINDOW < one <= today]):
+        return ""
+    days = today - recent[0] + 1
+    one, many = message("%(done)s finished in 1 day"), message("%(done)s finished in %(days)s days")
+    return Translations(language).gettext(many if days > 1 else one) % {
+        "done": len(recent),
+        "days": days,
+    }
 
 
 def _basis(

@@ -34,6 +34,7 @@ class Frame:
     version: str = ""
     incomplete: bool = False
     live: bool = False
+    confirmation: str = ""
 
 
 @cache

@@ -16,7 +16,7 @@ from starlette.routing import compile_path
 from starlette.types import Receive, Scope, Send
 
 from bot.config.dashboard import CALLBACK, LOOPBACK, URL, DashboardSettings, Open
-from bot.dashboard.actions import ACTIONS
+from bot.dashboard.actions import ACTIONS, CONFIRMATIONS
 from bot.dashboard.cache import Cache
 from bot.dashboard.cookies import Cookies, Visit, same
 from bot.dashboard.live import Live, Stream
@@ -115,9 +115,8 @@ class Dashboard:
             if scope["path"].endswith(".json"):
                 response = as_json({"error": advice}, status)
             else:
-                response = as_html(
-                    "error.html", {"error": advice}, self._frame(http, title), status
-                )
+                data = {"error": advice, "back": _way_back(http, status)}
+                response = as_html("error.html", data, self._frame(http, title), status)
         for name, value in self._headers.items():
             response.headers.setdefault(name, value)
         await response(scope, receive, send)
@@ -150,7 +149,10 @@ class Dashboard:
             return as_json(data | {"incomplete": True} if incomplete else data)
         frame, version = self._frame(http, page.title), version_of(data, incomplete)
         frame = replace(frame, version=version, incomplete=incomplete, live=live)
-        return as_html(page.template, data, frame)
+        if "hx-request" in http.headers or not (done := self.cookies.read(http, "done")):
+            return as_html(page.template, data, frame)
+        response = as_html(page.template, data, replace(frame, confirmation=done[0]))
+        return self.cookies.set(response, "done", "")
 
     def _take_key(self, http: Http) -> Response:
         """Exchanges the key for a cookie, and removes it from the address."""
@@ -221,7 +223,10 @@ class Dashboard:
             viewer, _ = await self.viewers.of(visit.user)
             then = await action(viewer, Request(self.parts, {}, {}, form))
             self.parts.kept(Cache).catch_up()
-            return RedirectResponse(then or _referrer(http), 303)
+            response = RedirectResponse(then or _referrer(http), 303)
+            if done := CONFIRMATIONS.get(http.scope["path"]):
+                self.cookies.set(response, "done", self.cookies.seal("done", done))
+            return response
         page, request = self._admit(http)
         if page.action is None:
             return PlainTextResponse("Use GET.\n", 405, {"allow": "GET, HEAD"})
@@ -255,6 +260,17 @@ def _referrer(http: Http) -> str:
     """The page that had the form."""
     found = re.fullmatch(r"https?://[^/]+(/.*)", http.headers.get("referer", ""))
     return own_path(found[1]) if found else "/"
+
+
+def _way_back(http: Http, status: int) -> str:
+    """The page that led to an error. After a mistake in a typed query, the page without it."""
+    if (
+        http.headers.get("sec-fetch-site", "same-origin") == "same-origin"
+        and _referrer(http) != "/"
+    ):
+        return _referrer(http)
+    typed = http.method == "GET" and status == 400 and http.query_params
+    return own_path(quote(http.scope["path"])) if typed else "/"
 
 
 async def _form(http: Http) -> dict[str, str]:

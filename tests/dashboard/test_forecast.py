@@ -100,7 +100,9 @@ def test_blockers_outside_count_and_chains_take_turns() -> None:
 
 def test_without_a_basis_there_is_no_date() -> None:
     assert "takes 5 finished items" in Plan(0).refusal()
-    assert "takes 5 finished items" in Plan(3).refusal()
+    assert Plan(3).refusal() == "Too early for a date: 6 finished in 15 days."
+    assert Plan(1).refusal() == "Too early for a date: 2 finished in 1 day."
+    assert "takes 5 finished items" in Plan(3).said().details[-1]
     plan = Plan(4)
     assert "too short" in plan.said().record
     for _ in range(200):

@@ -72,3 +72,10 @@ def test_choosing_a_part_narrows_the_page(
         assert Visitor(harness).get(f"/map?{wrong}").status_code == 404
     for wrong in ("plan=29", "plan=gerivdb/WAZAA/29&repository=WAZAA"):
         assert anna.get(f"/map?{wrong}").status_code == 400
+
+
+@pytest.mark.long
+def test_a_plan_is_chosen_by_the_name_that_pages_show() -> None:
+    visitor = Visitor(AgentHarness())
+    assert visitor.json("/map?plan=WAZAA%2329") == visitor.json("/map?plan=gerivdb/WAZAA/29")
+    assert visitor.get("/map?plan=WAZAA%2331").status_code == 404

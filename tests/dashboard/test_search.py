@@ -44,6 +44,7 @@ def test_words_and_numbers_find_items(harness: AgentHarness) -> None:
     address = "https://github.com/gerivdb/WAZAA/issues/31#issuecomment-1"
     for name in ("#31", "wazaa#31", "gerivdb/WAZAA#31", address, "31 chore"):
         assert found(anna, q=name) == ["WAZAA#31"]
+    assert found(anna, q="fluence coeur") == found(anna, q="gerivdb/FLUENCE") == ["FLUENCE#20"]
     for nothing in ("Vault#31", "coeur chore", "%", ".*", "9" * 40):
         assert not found(anna, q=nothing)
 

@@ -1,7 +1,9 @@
 """All plans and repositories with the dependencies between them, or one of them with its neighbours."""
 
+import re
+
 from bot.dashboard.cache import Cache
-from bot.dashboard.filters import Filters
+from bot.dashboard.filters import Filters, items_named
 from bot.dashboard.graphs.ecosystem import Map
 from bot.dashboard.page import Data, NotFound, Page, Request, Viewer
 from bot.dashboard.translation import message
@@ -20,10 +22,13 @@ async def map_page(viewer: Viewer, request: Request) -> Data:
         (repo,) = repos
         return await cache.get(repo, viewer, lambda one: Map(one).of_repository(repo), "map")
     if address:
-        if len(words := address.replace("#", "/").split("/")) != 3:
+        named = items_named("#".join(address.replace("#", "/").rsplit("/", 1)), state)
+        plans = [one for one in named if one in masters(state) and one in state.items]
+        if len(plans) > 1 or not re.search("[#/][0-9]+$", address):
             raise UserMistake(message("Name the plan as OWNER/REPOSITORY/NUMBER."))
-        if (plan := viewer.find(*words)) not in masters(state):
+        if not plans:
             raise NotFound
+        (plan,) = plans
         return await cache.get(plan, viewer, lambda one: Map(one).of_plan(plan), "map")
     return await cache.get("map", viewer, lambda one: Map(one).whole())
 

@@ -23,7 +23,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import causes, failures, is_agents, open_requests, repair_of
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
-from bot.vocabulary import IssueId
+from bot.vocabulary import HOUR, IssueId
 from bot.work.status import Status
 
 LISTED = 50
@@ -92,7 +92,12 @@ def _claims(viewer: Viewer) -> Data:
         for item, claim in CLAIMS.of(state).items()
         if claim.holder.agent and claim.until and not _is_run(item, state)
     )
-    return _listed([claim_row(viewer, item, claim) for _, item, claim in held[:LISTED]], len(held))
+    now = viewer.audience.now or state.recorded_at
+    rows = [
+        claim_row(viewer, item, claim) | {"silent_hours": max(0, now - claim.seen) // HOUR}
+        for _, item, claim in held[:LISTED]
+    ]
+    return _listed(rows, len(held))
 
 
 def _is_run(item: IssueId, state: State) -> bool:

@@ -31,6 +31,8 @@ VIEWS = ("tree", "board", "graph")
 LISTED = 100
 """Rows on a page of a list."""
 LISTS = (*STATUSES, INDIRECT)
+DAYS_AGO = (1, 7, 30)
+"""The links of "History". They move once an hour."""
 STEPS = (86_400, 3_600, 60)
 """Seconds between the times that the released field ``slider`` offers."""
 
@@ -58,6 +60,12 @@ async def master(viewer: Viewer, request: Request) -> Data:
     slider = {"min": low, "max": high, "step": step, "value": value, "from": iso(low * 1000)}
     return data | {
         "history_from": iso(1000 * min(start, now)),
+        "earlier": [
+            {"days": days, "at": iso(1000 * then)}
+            for days in DAYS_AGO
+            if (then := (now // 3_600 - 24 * days) * 3_600) > start
+        ],
+        "future": at is None and bool(request.query.get("at")),
         "today": day(request.parts.now()),
         **({"slider": slider} if choice.twin else {}),
     }

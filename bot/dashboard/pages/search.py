@@ -67,8 +67,14 @@ def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[Is
 
 
 def _having(pairs: _Titled, term: Term) -> _Titled:
-    word, names = term.word, term.names
-    return (pair for pair in pairs if word in pair[1] or (names and pair[0].id in names))
+    word, names, repos = term.word, term.names, term.repos
+    return (
+        pair
+        for pair in pairs
+        if word in pair[1]
+        or (names and pair[0].id in names)
+        or (repos and pair[0].id.repo in repos)
+    )
 
 
 def _row(item: IssueId, viewer: Viewer) -> Data:

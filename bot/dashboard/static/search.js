@@ -1,4 +1,4 @@
-// "/" focuses the search. Some keyboards need Shift for it.
+// "/" focuses the search. Some keyboards need Shift for it. Esc closes a popup.
 "use strict";
 
 document.querySelector(".search kbd")?.removeAttribute("hidden");
@@ -10,4 +10,10 @@ document.addEventListener("keydown", (event) => {
   event.preventDefault();
   field.focus();
   field.select();
+});
+document.addEventListener("keydown", (event) => {
+  const popup = document.querySelector(".history[open]");
+  if (event.key !== "Escape" || !popup) return;
+  popup.open = false;
+  popup.querySelector("summary").focus();
 });

@@ -21,7 +21,11 @@ async function checkViews({ plain, press, master }) {
   assert.deepEqual((await plain.locator(".board section:has(h2 .is-blocked) .name").allTextContents()).sort(), blocked);
 }
 
-async function checkHistory({ plain, press }) {
+async function checkHistory({ live, plain, press, master }) {
+  await live.goto(master);
+  await live.getByText("History").press("Enter");
+  await live.getByLabel("Show the plan as of").press("Escape");
+  assert(await live.getByLabel("Show the plan as of").isHidden(), "Esc leaves the popup open");
   await plain.getByText("History").press("Enter");
   await plain.getByLabel("Show the plan as of").fill("2001-03-02T09:30");
   await press(plain, "Show that time");

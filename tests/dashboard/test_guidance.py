@@ -1,0 +1,96 @@
+"""Pages say why work stands still, what an action did, and how to go on."""
+
+import re
+
+import pytest
+
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.tools import arguments as tools
+from bot.record.clients import Ending
+from tests.dashboard.visitor import URL, Visitor, form_in
+from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.claims.runs.crew import CHORE, PROFILE, RunHarness
+
+long = pytest.mark.long
+PLAN = "/masters/gerivdb/WAZAA/29"
+
+
+def words(page: str) -> str:
+    return " ".join(re.sub("<[^>]*>", "", page).split())
+
+
+def test_a_stopped_issue_is_on_hold_and_needs_a_person() -> None:
+    harness = RunHarness()
+    harness.says("anna", harness.plan, "/ecos track")
+    job, tom = harness.job(), Visitor(harness, "tom")
+    harness.says("tom", harness.issue, "/ecos stop")
+    harness.end(job, Ending.STOPPED)
+
+    assert harness.issue not in tom.html("/search?status=ready")
+    plan = tom.html(f"/masters/gerivdb/{harness.plan.replace('#', '/')}?status=on+hold")
+    assert "a person stopped its run" in plan
+    assert "Needs you 2 stopped" in words(home := tom.html("/"))
+    tom.post("/actions/release", **form_in(home, "/actions/release"))
+    assert "Needs you 1 " in words(tom.html("/"))
+    assert f"ready {harness.issue} A part last attempt: stopped" in words(tom.html("/runs"))
+
+
+@long
+def test_home_offers_to_resume_a_paused_profile() -> None:
+    harness = RunHarness()
+    harness.end(harness.job(), Ending.CRASHED)
+    anna = Visitor(harness, "anna")
+    anna.post("/actions/pause", profile=PROFILE)
+    assert "starts agents" not in (home := anna.html("/"))
+    anna.post("/actions/resume", **form_in(home, "/actions/resume"))
+    assert "starts agents" in anna.html("/")
+
+
+@long
+def test_a_cost_of_nothing_differs_from_an_unknown_one() -> None:
+    harness = RunHarness()
+    harness.end(job := harness.job(), Ending.CRASHED, dollars=None)
+    anna, page = Visitor(harness, "anna"), f"/runs/gerivdb/WAZAA/{job.number}"
+    assert "cost not reported" in anna.html(page)
+    assert "cost not reported" not in Visitor(harness, "tom").html(page)
+    harness.ask(runs.Beat(PROFILE, harness.job().token, 1, 0.0))
+    assert anna.html(page).count("$0.00") == 2
+
+
+@long
+def test_an_agent_that_is_silent_stands_out() -> None:
+    harness = AgentHarness()
+    harness.call("ada", tools.Claim(CHORE, lasting="1d"))
+    assert "last seen" in Visitor(harness).html("/")
+    harness.wait(125 * MINUTE)
+    assert "silent for 2 hours" in Visitor(harness).html("/")
+
+
+def test_an_answer_is_confirmed_once_and_a_mistake_leads_back() -> None:
+    harness = AgentHarness()
+    harness.call(
+        "ada", tools.Ask(CHORE, "Which?", harness.call("ada", tools.Claim(CHORE))["token"])
+    )
+    anna = Visitor(harness, "anna")
+    assert "ada asks: Which?" in words(home := anna.html("/"))
+    form = form_in(home, "/actions/answer") | {"csrf": anna.csrf, "text": " "}
+    refused = anna.send("POST", "/actions/answer", data=form, headers={"referer": f"{URL}/runs"})
+    assert 'href="/runs">Go back' in refused.text
+    assert f'href="{PLAN}">Go back' in anna.get(f"{PLAN}?at=yesterday").text
+    assert "Go back" not in anna.get("/nowhere?a=1").text
+    anna.post("/actions/answer", **form | {"text": "This"})
+    assert ["Your answer is saved" in anna.html("/") for _ in range(2)] == [True, False]
+
+
+@long
+def test_history_says_which_times_it_has() -> None:
+    harness = AgentHarness()
+    visitor = Visitor(harness)
+    assert "Its history begins on" in visitor.html(f"{PLAN}?at=2001-01-01")
+    assert "is in the future" in visitor.html(f"{PLAN}?at=2999-01-01")
+    assert "is in the future" not in (page := visitor.html(PLAN))
+    assert "1 day ago" not in page
+    assert re.search(r'name="at" type="datetime-local" value="\d', page)
+    harness.wait(2 * 24 * 60 * MINUTE)
+    (link,) = re.findall(r'href="([^"]*)">\d+ days? ago', visitor.html(PLAN))
+    assert "This is what ecos knew" in visitor.html(link)
