@@ -31,7 +31,7 @@ def searchable(text: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Term:
-    """A word of a search. It finds the titles that contain it, the items that it ``names``, and all in its ``repos``."""
+    """A word of a search. It finds the titles that contain it, the items that it ``names``, and all in ``repos``."""
 
     word: str
     names: frozenset[IssueId]

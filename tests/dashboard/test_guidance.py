@@ -6,10 +6,11 @@ import pytest
 
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools import arguments as tools
+from bot.lab.sandbox import acts
 from bot.record.clients import Ending
 from tests.dashboard.visitor import URL, Visitor, form_in
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.claims.runs.crew import CHORE, PROFILE, RunHarness
+from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
 
 long = pytest.mark.long
 PLAN = "/masters/gerivdb/WAZAA/29"
@@ -29,7 +30,8 @@ def test_a_stopped_issue_is_on_hold_and_needs_a_person() -> None:
     assert harness.issue not in tom.html("/search?status=ready")
     plan = tom.html(f"/masters/gerivdb/{harness.plan.replace('#', '/')}?status=on+hold")
     assert "a person stopped its run" in plan
-    assert "Needs you 2 stopped" in words(home := tom.html("/"))
+    home = tom.html("/")
+    assert "Needs you 2 stopped" in words(home)
     tom.post("/actions/release", **form_in(home, "/actions/release"))
     assert "Needs you 1 " in words(tom.html("/"))
     assert f"ready {harness.issue} A part last attempt: stopped" in words(tom.html("/runs"))
@@ -41,7 +43,8 @@ def test_home_offers_to_resume_a_paused_profile() -> None:
     harness.end(harness.job(), Ending.CRASHED)
     anna = Visitor(harness, "anna")
     anna.post("/actions/pause", profile=PROFILE)
-    assert "starts agents" not in (home := anna.html("/"))
+    home = anna.html("/")
+    assert "starts agents" not in home
     anna.post("/actions/resume", **form_in(home, "/actions/resume"))
     assert "starts agents" in anna.html("/")
 
@@ -72,7 +75,8 @@ def test_an_answer_is_confirmed_once_and_a_mistake_leads_back() -> None:
         "ada", tools.Ask(CHORE, "Which?", harness.call("ada", tools.Claim(CHORE))["token"])
     )
     anna = Visitor(harness, "anna")
-    assert "ada asks: Which?" in words(home := anna.html("/"))
+    home = anna.html("/")
+    assert "ada asks: Which?" in words(home)
     form = form_in(home, "/actions/answer") | {"csrf": anna.csrf, "text": " "}
     refused = anna.send("POST", "/actions/answer", data=form, headers={"referer": f"{URL}/runs"})
     assert 'href="/runs">Go back' in refused.text
@@ -93,4 +97,16 @@ def test_history_says_which_times_it_has() -> None:
     assert re.search(r'name="at" type="datetime-local" value="\d', page)
     harness.wait(2 * 24 * 60 * MINUTE)
     (link,) = re.findall(r'href="([^"]*)">\d+ days? ago', visitor.html(PLAN))
-    assert "This is what ecos knew" in visitor.html(link)
+    assert "This is what ecos knew" in visitor.html(link.replace("&amp;", "&"))
+
+
+@long
+def test_the_same_things_need_a_person_on_the_home_page_and_in_their_plan() -> None:
+    harness = AgentHarness()
+    harness.says("anna", CHORE, "Part of #29")
+    harness.rewrite("anna", "WAZAA#30", "Closes #31")
+    harness.act(acts.OpenPull("anna", WAZAA, "In no plan", ""))
+    harness.settle()
+    visitor = Visitor(harness)
+    assert "Needs you 2 Pull request WAZAA#30" in words(visitor.html("/"))
+    assert "Needs you 1 Pull request WAZAA#30" in words(visitor.html(PLAN))

@@ -56,7 +56,7 @@ def test_the_pages_show_the_plan_as_the_roll_up_does(harness: AgentHarness) -> N
     ]
     assert [(one["by"], one["stage"]) for one in page["working"]["rows"]] == [("@tom", "in review")]
     assert "FLUENCE#20" in page["checks"]["rows"][0]["dependencies"]
-    for words in ("Lint</bdi> failed", "Announce it", "1 draft"):
+    for words in ("Lint</bdi> failed", "Announce it", "Read on GitHub"):
         assert words in visitor.html(PAGE)
     assert "A chore" in visitor.html(f"{PAGE}/work?status=waiting")
     picture = visitor.get(f"{PAGE}.svg")

@@ -195,11 +195,14 @@ def test_a_release_ends_only_the_wait_that_the_page_showed() -> None:
         answers = harness.run(harness.log_calls.decide(overtaken))[1]
         return anna.post("/actions/release", **old).status_code == 400 and answers[0].failed
 
+    assert not harness.call("ada", tools.Claim(harness.issue))["ok"], "it is on hold"
+    harness.says("tom", harness.issue, "/ecos release")
     token = harness.call("ada", tools.Claim(harness.issue))["token"]
     assert refused(), "it would take the issue from ada"
     assert "/actions/release" not in anna.html("/runs")
     assert harness.call("ada", tools.Ask(harness.issue, "Which?", token))["ok"]
     assert refused(), "it would end a question that anna has not seen"
+    anna.post("/actions/stop", **old)
     anna.post("/actions/release", **form_in(anna.html("/runs"), "/actions/release"))
     assert harness.job().attempt == 2
 

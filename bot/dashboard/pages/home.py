@@ -1,14 +1,14 @@
 """The first page: what needs a person, which agents run, and the plans, the most endangered first."""
 
 import heapq
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from enum import StrEnum
 
 from bot.dashboard.actions import question
 from bot.dashboard.cache import Cache
-from bot.dashboard.page import Data, Page, Request, Viewer, iso
+from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
 from bot.dashboard.pages.agents import claim_row
-from bot.dashboard.pages.runs import running
+from bot.dashboard.pages.runs import paused, run_rows, running
 from bot.dashboard.plan import Plan
 from bot.dashboard.signals import drafts, signal_row
 from bot.dashboard.translation import message
@@ -18,18 +18,19 @@ from bot.features.checks.plan_order import Step, order_of
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import causes, failures, is_agents, open_requests, repair_of
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import HOUR, IssueId
-from bot.work.status import Status
+from bot.work.status import Status, is_workable
 
 LISTED = 50
 """Rows of each kind of need."""
 QUIET_WEEKS = 4
-_LISTED_IN_FULL = (Concern.QUESTION, Concern.NOT_PLANNED, Concern.DROPPED)
+NEEDS = (Concern.QUESTION, Concern.NOT_PLANNED, Concern.DROPPED)
+"""The signals under "Needs you". The others are "Worth a look"."""
 
 
 class Risk(StrEnum):
@@ -45,35 +46,79 @@ class Risk(StrEnum):
 
 
 async def overview(viewer: Viewer, request: Request) -> Data:
-    """Questions and runs depend on the viewer's rights, so they are not cached."""
-    data = await request.parts.kept(Cache).get("overview", viewer, _overview)
-    asked = data["questions"]
+    parts = request.parts
+    data = await parts.kept(Cache).get("overview", viewer, _overview)
+    return await with_actions(data, viewer, parts) | {
+        "running": await running(viewer, parts),
+        "paused": await paused(viewer, parts),
+        "today": day(parts.now()),
+    }
+
+
+async def with_actions(data: Data, viewer: Viewer, parts: Parts) -> Data:
+    """Completes :func:`needs`. Questions and runs depend on the viewer's rights, so they are not cached."""
+    asked, stopped = data["questions"], data["stopped"]
     rows = [one for item in asked["rows"] if (one := await question(viewer, item))]
+    runs = await run_rows(
+        viewer, parts, (one for one in stopped["rows"] if _is_stopped(one, viewer.audience.state))
+    )
     return data | {
         "questions": _listed(rows, asked["total"] - len(asked["rows"]) + len(rows)),
-        "running": await running(viewer, request.parts),
-        "today": day(request.parts.now()),
+        "stopped": _listed(runs, stopped["total"] - len(stopped["rows"]) + len(runs)),
     }
+
+
+def needs(
+    viewer: Viewer, found: Sequence[Signal], items: set[IssueId], planned: set[IssueId]
+) -> Data:
+    """What needs a person among ``items``, whose signals are ``found``, for ``home/needs.html``."""
+    state = viewer.audience.state
+    threads = sorted({one.item for one in OPEN.of(state).values()} & items)
+    waiting = [one for item in threads for one in drafts(item, viewer)]
+    asked = [one for one in found if one.rule in (Concern.QUESTION, Concern.NOT_PLANNED)]
+    dropped = [one for one in found if one.rule is Concern.DROPPED]
+    stopped = sorted(
+        one for one in AGENT_RUNS.of(state) if one in items and _is_stopped(one, state)
+    )
+    return {
+        "questions": _listed([one.item for one in asked[:LISTED]], len(asked)),
+        "stopped": _listed(stopped[:LISTED], len(stopped)),
+        "reviews": _reviews(viewer, items - {one.item for one in dropped}, planned),
+        "drafts": _listed([one | {"text": None} for one in waiting[:LISTED]], len(waiting)),
+        "dropped": _listed([signal_row(one, viewer) for one in dropped[:LISTED]], len(dropped)),
+    }
+
+
+def needs_of(plan: Plan, found: Sequence[Signal]) -> Data:
+    """Of the plan, all that it waits for, and the pull requests that close those."""
+    planned, near = {plan.master, *plan.picture.open}, plan.audience.work.near
+    pulls = {pull for one in planned for pull in near(one).closed_by}
+    return needs(plan.viewer, found, {*filter(plan.audience.state_of, planned | pulls)}, planned)
+
+
+def _is_stopped(item: IssueId, state: State) -> bool:
+    """Until its agent has ended, it is listed among those at work."""
+    stopped = need_of(item, state) is Need.STOPPED
+    return stopped and is_workable(item, state) and not _is_run(item, state)
 
 
 def _overview(viewer: Viewer) -> Data:
     audience, found = viewer.audience, signals(viewer.audience, viewer.habits)
-    known = filter(audience.state_of, dict.fromkeys(masters_in_order(audience.state)))
+    state = audience.state
+    known = filter(audience.state_of, dict.fromkeys(masters_in_order(state)))
     plans = [Plan(one, viewer) for one in known]
-    threads = sorted({one.item for one in OPEN.of(audience.state).values()})
-    proposed = {item: [*drafts(item, viewer)] for item in threads if item in audience.state.items}
-    waiting = [one for rows in proposed.values() for one in rows]
-    asked = [one for one in found if one.rule in (Concern.QUESTION, Concern.NOT_PLANNED)]
-    dropped = [one for one in found if one.rule is Concern.DROPPED]
-    others = brief([one for one in found if one.rule not in _LISTED_IN_FULL])
+    others = brief([one for one in found if one.rule not in NEEDS])
     planned = {item for plan in plans if audience.open(plan.master) for item in plan.picture.open}
-    rows = [_plan(one, found) | {"drafts": len(proposed.get(one.master, ()))} for one in plans]
+    threads = {one.item for one in OPEN.of(state).values() if one.item in state.items}
+    pulls = (one.id for one in audience.work.all_open if one.is_open_pull)
+    rows = [
+        _plan(one, found)
+        | {"drafts": len([*drafts(one.master, viewer)]) if one.master in threads else 0}
+        for one in plans
+    ]
     return {
         "attention": [signal_row(one.signal, viewer, one.more) for one in brief(found)],
-        "questions": _listed([one.item for one in asked[:LISTED]], len(asked)),
-        "reviews": _reviews(viewer, planned, {one.item for one in dropped}),
-        "drafts": _listed([one | {"text": None} for one in waiting[:LISTED]], len(waiting)),
-        "dropped": _listed([signal_row(one, viewer) for one in dropped[:LISTED]], len(dropped)),
+        **needs(viewer, found, {*threads, *pulls, *AGENT_RUNS.of(state)}, planned),
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
         "claims": _claims(viewer),
         "masters": sorted(rows, key=_danger),
@@ -105,7 +150,7 @@ def _is_run(item: IssueId, state: State) -> bool:
     return bool(run and run.attempts and run.attempts[-1].ending is None)
 
 
-def _reviews(viewer: Viewer, planned: set[IssueId], listed_elsewhere: set[IssueId]) -> Data:
+def _reviews(viewer: Viewer, items: Iterable[IssueId], planned: set[IssueId]) -> Data:
     """In merge order. Where that leaves a choice: those of agents, those for a plan, people's, the newest."""
     audience, state = viewer.audience, viewer.audience.state
 
@@ -114,8 +159,8 @@ def _reviews(viewer: Viewer, planned: set[IssueId], listed_elsewhere: set[IssueI
         unplanned = planned.isdisjoint((pull, *closes))
         return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
 
-    opened = (one.id for one in audience.work.all_open if one.is_open_pull)
-    pulls = {one for one in opened if _awaits_review(one, audience)} - listed_elsewhere
+    opened = (one for one in items if one in state.items and state.items[one].is_open_pull)
+    pulls = {one for one in opened if _awaits_review(one, audience)}
     order = order_of(heapq.nsmallest(LISTED, pulls, key=rank), audience, rank)
     steps = [one for one in (*order.free, *order.stopped) if one.item in pulls]
     return _listed([_review(one, viewer) for one in steps[:LISTED]], len(pulls))

@@ -10,6 +10,7 @@ from bot.dashboard.cache import Cache
 from bot.dashboard.filters import Filters
 from bot.dashboard.graphs.plan import graph, with_all_items
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
+from bot.dashboard.pages.home import NEEDS, needs_of, with_actions
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
 from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
@@ -52,6 +53,8 @@ async def master(viewer: Viewer, request: Request) -> Data:
     item, at = _asked(viewer, request)
     choice = _chosen(viewer, request)
     data = await _of_plan(choice, viewer, request, partial(_master, choice))
+    if "needs" in data:
+        data = data | {"needs": await with_actions(data["needs"], viewer, request.parts)}
     start = max(viewer.audience.state.items[item].created_at, request.parts.kept(_began)) // 1000
     now = request.parts.now() // 1000
     step = next((one for one in STEPS if now - start > 7 * one), STEPS[-1])
@@ -105,7 +108,13 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     if as_of:
         return data
     found = signals_of(plan.master, plan.audience, plan.viewer.habits)
+    others = [one for one in found if one.rule not in NEEDS]
     return data | {
+        "needs": needs_of(plan, found),
+        "others": {
+            "rows": [signal_row(one, plan.viewer) for one in others[:ROWS]],
+            "more": len(others[ROWS:]),
+        },
         "checks": plan.checks(),
         "silences": plan.silences(),
         "drafts": [*drafts(plan.master, plan.viewer)],

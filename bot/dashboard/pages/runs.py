@@ -37,7 +37,12 @@ MOST_RUNNING = 100
 
 async def running(viewer: Viewer, parts: Parts) -> list[Data]:
     """The agents at work, the oldest first, for the macro ``runs``."""
-    return await _rows(viewer, parts, _at_work(viewer, parts)[:MOST_RUNNING])
+    return await run_rows(viewer, parts, _at_work(viewer, parts)[:MOST_RUNNING])
+
+
+async def paused(viewer: Viewer, parts: Parts) -> list[Data]:
+    """The paused profiles, for the macro ``profiles``."""
+    return [one for one in await _profiles(viewer, parts) if one["paused"]]
 
 
 def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:
@@ -47,7 +52,7 @@ def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:
     ]
 
 
-async def _rows(viewer: Viewer, parts: Parts, items: Iterable[IssueId]) -> list[Data]:
+async def run_rows(viewer: Viewer, parts: Parts, items: Iterable[IssueId]) -> list[Data]:
     return [await _row(viewer, parts, item) for item in items]
 
 
@@ -132,7 +137,7 @@ async def _runs(viewer: Viewer, request: Request) -> Data:
     for name, items in lists.items():
         page = paged(request, name, items, lambda item: {"id": item})
         data[name] = page | {
-            "rows": await _rows(viewer, parts, (one["id"] for one in page["rows"]))
+            "rows": await run_rows(viewer, parts, (one["id"] for one in page["rows"]))
         }
     return {**data, "profiles": await _profiles(viewer, parts)}
 

@@ -36,7 +36,7 @@ async function checkHistory({ live, plain, press, master }) {
 
 async function checkSignalStays({ live, onIssue, master }) {
   await live.goto(master);
-  await live.locator("#drafts > summary").press("Enter");
+  await live.locator("#signals > summary").press("Enter");
   const signals = live.locator(".signals > li:has(p > code)");
   assert((await signals.count()) > 1, "the plan has several signals");
   const text = await signals.nth(1).locator("summary").textContent();

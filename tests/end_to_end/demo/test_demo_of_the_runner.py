@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.lab.stories import read_story, story_path
+from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.plan import Plan
 from bot.lab.sandbox import acts
@@ -40,7 +41,11 @@ def test_faults_are_refused() -> None:
 
 
 @pytest.mark.long
-async def test_a_visitor_may_stop_an_agent(tmp_path: Path) -> None:
+def test_a_visitor_may_stop_an_agent(tmp_path: Path) -> None:
+    asyncio.run(stop_and_release(tmp_path))
+
+
+async def stop_and_release(tmp_path: Path) -> None:
     async with run_lab(tmp_path, read_story(story_path("run"))) as lab:
         plan = Plan(lab, lambda line: None, watched=True)
         playing = asyncio.create_task(plan.play())
@@ -51,7 +56,9 @@ async def test_a_visitor_may_stop_an_agent(tmp_path: Path) -> None:
             while not awaited():
                 assert not playing.done()
                 await asyncio.sleep(0.05)
-            lab.act(acts.Comment(lab.person.login, "shop/db", 1, f"/ecos {command}"))
+            lab.act(
+                acts.Comment(lab.person.login, ref_named("shop/db#1").repo, 1, f"/ecos {command}")
+            )
         assert await playing == ()
         log = (lab.folder / "runner/logs/shop+db+1.log").read_text("utf-8")
         assert log.startswith("=== attempt 1\n")
