@@ -28,7 +28,7 @@ from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 from bot.work.changes import TABLES
 
-_UNREAD = ("versions", "turned")
+_LARGEST = ("items", "since", "versions", "turned")
 
 
 def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
@@ -38,7 +38,7 @@ def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
 
 def _folded(ledger: Reading, upto: Index) -> State:
     start = from_snapshot(ledger, upto) or State()
-    return with_entries(fold_to(ledger.rows(start.applied), upto, start, _UNREAD), ledger)
+    return with_entries(fold_to(ledger.rows(start.applied), upto, start, _LARGEST), ledger)
 
 
 def _around(master: IssueId, state: State) -> State:

@@ -304,10 +304,10 @@ class State:
         state.tables = Map({name: Transient(table) for name, table in self.tables.items()})
         return state
 
-    def persistent(self) -> "State":
-        """A copy of a transient state that no longer changes."""
+    def persistent(self, but: tuple[str, ...] = ()) -> "State":
+        """A copy of a transient state that no longer changes, except in the tables ``but``."""
         state = self.branch()
-        for name in TABLES:
+        for name in (one for one in TABLES if one not in but):
             setattr(state, name, Map(getattr(self, name)))
         state.tables = Map({name: Map(table) for name, table in self.tables.items()})
         return state

@@ -74,13 +74,13 @@ def fold(state: State, committed: Committed, payload: Payload | None) -> State:
 
 
 def fold_to(
-    rows: Iterable[EntryRow], upto: Index, start: State | None = None, unread: Iterable[str] = ()
+    rows: Iterable[EntryRow], upto: Index, start: State | None = None, plain: tuple[str, ...] = ()
 ) -> State:
     """The state after entry ``upto``, from ``rows`` that follow ``start`` or begin the log.
 
     For a sound log, the result is that of :func:`evolve`. Intermediate states are not needed, so one state is changed
-    in place. Of the most frequent entries, only what the fold needs is decoded. ``unread``: the tables to leave
-    empty in the result, which saves time.
+    in place. Of the most frequent entries, only what the fold needs is decoded. ``plain``: the tables that stay
+    dictionaries, which saves time. Such a result is only for reading.
     """
     state = (State() if start is None else start).transient()
     wanted = islice(rows, max(0, min(upto - state.applied, maxsize)))
@@ -95,9 +95,7 @@ def fold_to(
             _await(state, key, index, place.repo)
         else:
             apply(state, codec.decode(Entry(index, term, kind, key, payload, at)), key, index)
-    for name in unread:
-        getattr(state, name).clear()
-    return state.persistent()
+    return state.persistent(plain)
 
 
 def _pass(branch: State, index: Index, kind: str, key: str, recorded_at: Instant) -> None:
