@@ -73,7 +73,7 @@ def _(patch: Patch) -> None:
     patch.setattr(Context, "_unconfirmed", believes)
 
 
-@mutant("a stale leader acts", range(1, 21), "P3", "P4", tune=pausing)
+@mutant("a stale leader acts", range(1, 101), "P3", "P4", tune=pausing)
 def _(patch: Patch) -> None:
     """It neither waits for its attempt to be agreed on nor asks whether it still leads."""
 
