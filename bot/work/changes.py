@@ -7,6 +7,7 @@ from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
 from bot.state import keys
 from bot.state.feature_tables.activity import moved_at
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
 from bot.state.feature_tables.holds import HOLDS
@@ -18,7 +19,7 @@ from bot.vocabulary import DAY, IssueId
 from bot.work.status import OUTSIDER_DAYS, Work, ending
 
 _SPREADING = (MARKS, ENTRIES, SERVED, DIGESTS, WAIVED, BRANCHES)
-_OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, *HOLDS)
+_OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, AGENT_RUNS, *HOLDS)
 TABLES: tuple[FeatureTable[IssueId, Any], ...] = (*_SPREADING, *_OWN)
 
 

@@ -110,3 +110,15 @@ def test_the_same_things_need_a_person_on_the_home_page_and_in_their_plan() -> N
     visitor = Visitor(harness)
     assert "Needs you 2 Pull request WAZAA#30" in words(visitor.html("/"))
     assert "Needs you 1 Pull request WAZAA#30" in words(visitor.html(PLAN))
+
+
+@long
+def test_a_stop_and_its_end_reach_a_waiting_runner_and_the_roll_up() -> None:
+    harness = RunHarness()
+    harness.says("anna", harness.plan, "/ecos track")
+    harness.says("tom", harness.issue, "/ecos stop")
+    assert harness.next().job is None
+    assert "a person stopped its run" in "".join(harness.shown(harness.plan))
+    harness.says("tom", harness.issue, "/ecos release")
+    assert "a person stopped its run" not in "".join(harness.shown(harness.plan))
+    assert harness.next().job is not None

@@ -18,6 +18,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Link
 from bot.state import repo_settings
+from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.claims import HOLDING, closed_by, taken
 from bot.state.feature_tables.holds import HOLDS
 from bot.state.feature_tables.plans import TRACKED
@@ -61,7 +62,7 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
                 near |= {*_near(changed, link.source, masters)}
         yield from (one for one in near if changed.shows(moved, one))
     yield from _failing(changed, masters)
-    for item in _taken(changed):
+    for item in (*_taken(changed), *_stopped(changed)):
         yield from _near(changed, item, masters)
 
 
@@ -72,6 +73,14 @@ def _taken(changed: Changes) -> Iterator[IssueId]:
     for table in (*HOLDING, *HOLDS):
         items.update(table.changed(before, after))
     return (one for one in items if taken(one, before) != taken(one, after))
+
+
+def _stopped(changed: Changes) -> Iterator[IssueId]:
+    """The issues whose run was stopped, or allowed again."""
+    states = changed.before, changed.after
+    for item in AGENT_RUNS.changed(*states):
+        if len({need_of(item, state) is Need.STOPPED for state in states}) > 1:
+            yield item
 
 
 def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]:
