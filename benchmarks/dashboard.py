@@ -177,6 +177,8 @@ def _shown(client: httpx.Client, asked: Asked, bot: Process, title: str) -> floa
 
 
 def _in_turn(client: httpx.Client, pages: dict[str, Asked], rows: Rows, size: Size) -> None:
+    """The first round is counted apart: after a pause, the cache has no result that is recent enough."""
+    first = {name: _get(client, asked) for name, asked in pages.items()}
     times: dict[str, list[float]] = {name: [] for name in pages}
     end = time.monotonic() + size.seconds
     while time.monotonic() < end:
@@ -186,4 +188,4 @@ def _in_turn(client: httpx.Client, pages: dict[str, Asked], rows: Rows, size: Si
     for name, took in times.items():
         shares = {"p50_ms": 0.5, "p99_ms": 0.99, "longest_ms": 1}
         found = {what: percentile(sorted(took), share) for what, share in shares.items()}
-        rows.add(name, found | {"requests": len(took)})
+        rows.add(name, found | {"requests": len(took), "after_a_pause_ms": first[name]})
