@@ -155,7 +155,9 @@ async def test_a_stopped_runner_gives_back_and_a_killed_one_resumes(lab: Lab) ->
     async with lab.runner() as stopped:
         await lab.until(lambda: written(lab, "first"), stopped)
     assert stopped.process.returncode == 0
-    assert "0 running" in (await ecos(lab, "status"))[1]
+    status = (await ecos(lab, "status"))[1]
+    assert "0 running" in status
+    assert "$" not in status, "the agent has reported no cost"
     async with lab.runner() as killed:
         await lab.until(lambda: written(lab, "second"), killed)
         await killed.process.stop(0)

@@ -120,8 +120,9 @@ def _profile(row: runs.ProfileRow) -> Iterator[str]:
         for name, value in to_plain(row.limits).items()
         if value is not None
     )
+    cost = f", ${row.dollars:.2f}" if row.dollars else ""
     yield f"{row.name}: {state}"
-    yield f"  today: {counted(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min, ${row.dollars:.2f}"
+    yield f"  today: {counted(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     yield f"  limits: {', '.join(limits) or 'none'}"
 
 
