@@ -72,10 +72,10 @@ class Filters:
         """For links that keep the filters."""
         return {name: value for name, value in asdict(self).items() if value}
 
-    def data(self, audience: Audience) -> Data:
+    def data(self, audience: Audience, offered: Iterable[RepoId]) -> Data:
         """For the macro ``bar``."""
         known = audience.state.repositories
-        names = sorted((str(one.snapshot.name) for one in known.values()), key=str.casefold)
+        names = sorted({str(known[one].snapshot.name) for one in offered}, key=str.casefold)
         chosen = self.repositories(audience.state) if self.repository else ()
         full = str(known[min(chosen)].snapshot.name) if len(chosen) == 1 else self.repository
         return {

@@ -115,6 +115,12 @@ def test_filters_keep_the_parents_of_a_match_and_stay_in_the_tabs(visitor: Visit
     assert f'href="{PAGE}?view=board&amp;q=nothing"' in html
 
 
+def test_the_filter_offers_only_the_repositories_of_the_plan(visitor: Visitor) -> None:
+    offered = visitor.json(PAGE)["filters"]["repositories"]
+    assert {*offered} < {*visitor.json("/search")["filters"]["repositories"]}
+    assert "gerivdb/FLUENCE" in offered
+
+
 @pytest.mark.long
 def test_links_lead_to_all_that_is_cut(visitor: Visitor, monkeypatch: pytest.MonkeyPatch) -> None:
     for module, limit in ((tree, "TOP"), (tree, "BELOW"), (board, "CARDS"), (board, "LISTED")):

@@ -95,10 +95,11 @@ def _began(parts: Parts) -> Instant:
 def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     """The past has no texts but today's titles: their authors may have taken them back."""
     contents = Contents(plan, choice.filters, texts=not as_of)
+    repos = {one.repo for one in (plan.master, *contents.parent, *contents.outside)}
     data = {
         "view": choice.view,
         "page": choice.page,
-        "filters": choice.filters.data(plan.audience),
+        "filters": choice.filters.data(plan.audience, repos),
         "summary": plan.summary(),
         "counts": counts(contents),
         "burn_up": burn_up(plan),

@@ -36,7 +36,7 @@ def _results(filters: Filters, page: int, titles: Titles, viewer: Viewer) -> Dat
         return f"?{urlencode({**filters.query, 'page': to})}"
 
     return {
-        "filters": filters.data(audience),
+        "filters": filters.data(audience, audience.state.repositories),
         "rows": [_row(one, viewer) for one in filter(filters.passes(audience), items[:ROWS])],
         "previous": link(page - 1) if page > 1 else None,
         "next": link(page + 1) if len(items) > ROWS else None,
