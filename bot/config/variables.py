@@ -15,22 +15,22 @@ KEY, KEY_PATH = "ECOS_PRIVATE_KEY", "ECOS_PRIVATE_KEY_PATH"
 
 @dataclass(frozen=True, slots=True)
 class Variable:
-    """One row of the table in docs/reference/configuration.md. ``default``: ``None`` if the variable must be set."""
+    """One row of the table in docs/reference/configuration.md."""
 
     name: str
-    default: str | None
+    default: str
     meaning: str
 
 
 VARIABLES: tuple[Variable, ...] = (
-    Variable("ECOS_APP_ID", None, "number of the GitHub App; without it, polling uses your token"),
+    Variable("ECOS_APP_ID", "", "number of the GitHub App; without it, polling uses your token"),
     Variable("ECOS_POLL", "no", "yes asks GitHub for changes, as `ecos serve --poll` does"),
     Variable(KEY, "", "the App's private key, PEM text; or set the next one"),
     Variable(KEY_PATH, "", "path of the App's private key"),
     Variable(
         "ECOS_WEBHOOK_SECRET",
-        None,
-        "webhook secret, not needed for polling; during a change old and new, with a comma between",
+        "",
+        "needed for webhooks; during a change the old and the new secret, with a comma between",
     ),
     Variable(
         "ECOS_GITHUB_API_URL",
@@ -99,9 +99,7 @@ VARIABLES: tuple[Variable, ...] = (
 
 def texts_of(environment: Mapping[str, str]) -> dict[str, str]:
     """The text of each of :data:`VARIABLES`, or its default."""
-    return {
-        row.name: environment.get(row.name, "").strip() or row.default or "" for row in VARIABLES
-    }
+    return {row.name: environment.get(row.name, "").strip() or row.default for row in VARIABLES}
 
 
 def data_dir(environment: Mapping[str, str]) -> Path:

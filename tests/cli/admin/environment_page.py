@@ -26,9 +26,7 @@ def with_table(page: str) -> str:
     return f"{before}{START}\n{environment_markdown()}{END}{after}"
 
 
-def _default(default: str | None) -> str:
-    if default is None:
-        return "**needed**"
+def _default(default: str) -> str:
     return f"`{default}`" if default else ""
 
 

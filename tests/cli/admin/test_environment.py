@@ -18,7 +18,7 @@ def test_every_variable_has_a_row() -> None:
     assert [line.split("`")[1] for line in table.splitlines()[2:]] == [
         row.name for row in VARIABLES
     ]
-    assert "| `ECOS_APP_ID` | **needed** |" in table
+    assert "| `ECOS_APP_ID` |  |" in table
 
 
 def test_the_table_in_the_manual_is_fresh(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
