@@ -1,1 +1,1 @@
-"""The HTTP server and its clients: ``/rpc``, ``/events``, ``/operator`` and health, with their limits."""
+"""The HTTP server and its clients: ``/rpc``, ``/mcp``, ``/events``, ``/operator`` and health, with their limits."""

@@ -43,7 +43,7 @@ close_issues: false       # true closes what a merged pull request fixes in word
 notify_when_free: false   # true comments on an issue when nothing blocks it any more
 propose_updates: false    # true proposes an update when a linked master issue changes
 # blocked_label: blocked  # puts this label on blocked items
-language: en              # of the texts on GitHub; or fr
+language: en              # on GitHub and the dashboard; or fr
 
 # What coding agents may take and finish.
 agent_rules:
