@@ -80,7 +80,7 @@ class Ledger(LedgerReader):
                 self._tip = super().tip()
                 self._vote = self._read_vote()
                 self._open = self._read_open()  # the slots after the head
-            except apsw.Error as error:
+            except (apsw.Error, TypeError, ValueError) as error:
                 raise Misconfigured(f"{path}: {damage(error)}") from error
             self._guard = FileGuard(path, vfs, self.head)
             checkpoints = open_checkpointer(path, vfs, synchronous)

@@ -160,12 +160,12 @@ def _closed_on_failure(db: apsw.Connection, path: Path) -> Iterator[None]:
         raise Misconfigured(f"{path}: {damage(error)}") from error
 
 
-def damage(error: apsw.Error) -> str:
-    """What is wrong with a ledger that SQLite cannot read, and what to do."""
+def damage(error: Exception) -> str:
+    """What is wrong with a ledger that cannot be read, and what to do."""
     match error:
         case apsw.NotADBError():
             return f"not a ledger of ecos, nor any database: {_NAME}"
-        case apsw.CorruptError():
+        case apsw.CorruptError() | TypeError() | ValueError():  # a torn row can hold anything
             return f"damaged, or a copy that is cut off: {_RESTORE}"
         case _:
             return f"cannot be opened: {error}"

@@ -1,6 +1,7 @@
 """What only the ledger on disk has: its file, its lock, its readers, its corruption."""
 
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 
 import apsw
@@ -129,6 +130,20 @@ def test_a_file_that_is_no_database_is_named(tmp_path: Path, open_it: type[Ledge
     path.write_bytes(b"a letter to a friend " * 100)
     with pytest.raises(Misconfigured, match=str(path)):
         open_it(path)
+
+
+def test_a_torn_row_is_reported_as_damage(tmp_path: Path) -> None:
+    path = tmp_path / "ledger"
+    with closing(Ledger(path)) as ledger:
+        ledger.write(Change(slots=slots(1, 1)))
+    for statement in (
+        "PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, 'BLOB NOT NULL', 'BLOB')",
+        "UPDATE entries SET payload = NULL",
+    ):
+        with closing(apsw.Connection(str(path))) as db:
+            db.execute(statement)
+    with pytest.raises(Misconfigured, match="damaged"):
+        Ledger(path)
 
 
 def test_a_missing_ledger_is_not_made_by_a_reader(tmp_path: Path) -> None:
