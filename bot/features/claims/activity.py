@@ -159,7 +159,9 @@ def _marked(
     if marks is None:
         return known
     current, seen = at >= known.at, situation.observed.details.get(MarksSeen)
-    if current and (marks != known.marks or login):
+    # A removal that overtook the addition changes no marks. Its time must count, so that the addition is late.
+    may_remove = written.change is ItemChange.OTHER and not written.imported
+    if current and (marks != known.marks or login or may_remove):
         known = replace(known, marks=seen.marks if seen else marks, at=at)
     by_ecos, stands = written.source.sender.id == situation.me, login in known.marks.assignees
     if login and stands and login in marks.assignees and (current or not by_ecos):

@@ -3,6 +3,7 @@
 import pytest
 
 from bot.lab.sandbox import acts
+from bot.work.status import Status, for_readers
 from tests.features.native.test_native import CHORE, FLUENCE, later, says, settled
 from tests.replica.harness import ReplicaHarness, place
 
@@ -59,3 +60,17 @@ def test_a_late_webhook_about_an_earlier_label_does_not_change_the_owner() -> No
     unblock(harness)
 
     assert harness.labels(CHORE) == []
+
+
+@pytest.mark.parametrize("pause", [0, 5_000])
+def test_a_label_stays_off_if_the_webhook_of_its_removal_comes_first(pause: int) -> None:
+    harness = settled()
+    label(harness, CHORE, "on hold")
+    (late,) = harness.world.due_webhooks(harness.now)
+    harness.wait(pause)
+    label(harness, CHORE, "on hold", on=False)
+    later(harness)
+    harness.receive(late)
+    later(harness)
+
+    assert for_readers(harness.state, None).status(harness.id(CHORE)) is Status.READY
