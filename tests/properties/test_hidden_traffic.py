@@ -290,6 +290,13 @@ def names_beside_a_roll_up(name: str) -> tuple[Turn, ...]:
     (),
     False,
 )
+@example(
+    Open(),
+    (says("Depends on #29"), (), ()),
+    ((), says("Depends on WAZAA#29", 7), does("leave", 7)),
+    (),
+    False,
+)
 @example(Open(hidden_master=True), names_beside_a_roll_up("gerivdb/Vault#7"), (), (), False)
 @pytest.mark.long
 def test_what_happens_in_hiding_moves_nothing_in_the_open(

@@ -181,7 +181,8 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
             yield from (moved.item, *closing(moved.item, after))
         for link in changed.waits_at(moved.item) if moved.face else ():
             for one in (link.source, *closing(link.source, after)):
-                if link.target == moved.item and changed.readers.know(ends(link), one.repo):
+                seen = changed.readers.know(ends(link), one.repo) and changed.shows(moved, one)
+                if link.target == moved.item and seen:
                     yield one
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         for (item, aspect), own in after.own.items():
