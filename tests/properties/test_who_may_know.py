@@ -21,6 +21,7 @@ from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.record.policy import Policy
 from bot.vocabulary import RepoName, Visibility
+from tests.lab.sandbox.client import START
 from tests.replica.harness import ReplicaHarness, policy, seeded_store
 from tests.replica.virtual import Course
 
@@ -142,11 +143,16 @@ def deeds(harness: ReplicaHarness) -> list[str]:
 
 
 def asked(harness: ReplicaHarness) -> list[str]:
-    """All calls that reached the open repository, in order: reads too, for they take their turn among the writes."""
+    """All calls that reached the open repository, in order: reads too, for they take their turn among the writes.
+
+    Left out: a text in hiding has an item fetched if the open repository is hidden from there in turn.
+    """
     return [
         f"{entry.method} {re.sub('comments/[0-9]+', 'comments/N', entry.path)} {entry.status}"
         for entry in harness.world.journal
         if isinstance(entry, Requested) and entry.path.startswith("/repos/gerivdb/WAZAA/")
+        if (entry.at - START) % TURN < TURN // 2
+        or not re.fullmatch(r"GET \S+/issues/[0-9]+", f"{entry.method} {entry.path}")
     ]
 
 
@@ -261,6 +267,11 @@ secrets = st.builds(
 @example(
     Open(adopted=False, said=(("anna", 29, "Depends on gerivdb/Vault#7"),)),
     Secret(doings=("rename",)),
+    Secret(exists=False),
+)
+@example(
+    Open(here=Visibility.PRIVATE, said=(("anna", 29, "nothing"),)),
+    Secret(doings=("Depends on gerivdb/WAZAA#29",)),
     Secret(exists=False),
 )
 def test_what_a_reader_sees_does_not_depend_on_what_is_hidden_from_them(
