@@ -148,7 +148,7 @@ def test_hostile_text_stays_text(text: str) -> None:
     "template",
     [
         *("graphs.html", "session.html", "delivery.html", "agents.html", "run.html", "draft.html"),
-        *("home.html", "actions.html", "filters.html", "master.html", "plan/lines.html"),
+        *("home/needs.html", "actions.html", "filters.html", "master.html", "plan/lines.html"),
     ],
 )
 def test_a_template_that_does_not_escape_is_found(

@@ -13,7 +13,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from bot.api import caller, passage
+from bot.api import passage
 from bot.api.arguments import Arguments
 from bot.errors import UserMistake
 from bot.features.approvals import facts as approval_facts
@@ -297,10 +297,10 @@ async def _no_editors(*_: object) -> dict[str, Any]:
 LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
     "comments in HTML stay": ((passage, "without_hidden", str),),
     "quotes are not marked": ((passage, "with_quotes_marked", str),),
-    "an editor does not count": ((caller, "bot_editors", lambda *_: ()),),
+    "an editor does not count": ((passage, "bot_editors", lambda *_: ()),),
     "the editor of a comment does not count": (
         (
-            caller,
+            passage,
             "bot_editors",
             lambda item, at, state, real=approvals.bot_editors: () if at else real(item, at, state),
         ),
@@ -312,13 +312,13 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
     ),
     "an approval may race with an edit": ((approvals, "SETTLING", 1),),
     "an agent counts as a maintainer": (
-        (caller, "least_trusted", lambda first, *_: first.replace("agent", "maintainer")),
+        (passage, "least_trusted", lambda first, *_: first.replace("agent", "maintainer")),
     ),
     "the summary of a check is a maintainer's": (
         (
-            caller,
+            passage,
             "Passage",
-            lambda words, by, origin, readable: passage.Passage(
+            lambda words, by, origin, readable, real=passage.Passage: real(
                 words, by, origin if by else "maintainer", readable
             ),
         ),
