@@ -117,4 +117,4 @@ async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_pa
 def test_the_doctor_says_what_the_model_answered(llama: dict[str, str]) -> None:
     (found,) = (one for one in crews(llama, None, Instant(0)) if one.about == "crews, model")
 
-    assert re.search("answered a small question|no usable answer .*(no valid|cut off)", found.words)
+    assert re.search("answered a small question|no usable answer.*(no valid|cut off)", found.words)
