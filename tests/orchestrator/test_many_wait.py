@@ -57,6 +57,12 @@ FEW, MANY = 100, 5_000 if LONG else 1_000
 CHORES = 10_000
 
 
+@pytest.fixture(autouse=True)
+def _without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A thread would end at any moment of the virtual time, and the work of the start would be counted there."""
+    monkeypatch.setattr("bot.orchestrator.runtime.context.MANY_LINKS", sys.maxsize)
+
+
 class Replica:
     """A replica that leads, whose log and GitHub are played by the test; what the dearest moment cost is kept.
 
