@@ -91,11 +91,10 @@ def _spelled(one: click.Parameter) -> list[str]:
 
 
 def variable(line: str) -> bool:
-    """``ECOS_PORT  default `8000` ``"""
-    spelled = {None: "**needed**", "": "none"}
-    return line in {
-        f"{row.name}  default {spelled.get(row.default, f'`{row.default}`')}" for row in VARIABLES
-    }
+    """``ECOS_PORT  default `8000` ``. One that was needed had no default."""
+    defaults = {row.name: f"`{row.default}`" if row.default else "none" for row in VARIABLES}
+    name, _, default = line.replace("**needed**", "none").partition("  default ")
+    return defaults.get(name) == default
 
 
 def comment(line: str) -> bool:
