@@ -1,5 +1,8 @@
 """Who edited an item's texts, and who approved them for agents. ``features/approvals`` writes these tables."""
 
+from bisect import bisect_right
+from operator import attrgetter
+
 from bot.frozen import dataclass
 from bot.record.kind import Fact, kind
 from bot.record.observed import STAND_IN
@@ -68,10 +71,12 @@ BOT_EDITS = FeatureTable(
 
 def note_edit(branch: State, item: IssueId, edit: Edit, index: Index) -> None:
     """An edit with its editor takes the place of the anonymous one of the same time."""
-    earlier = (other for other in EDITS.of(branch).get(item, ()) if other != Edit(edit.at))
-    edits = sorted({*earlier, edit}, key=lambda other: (other.at, other.by or 0))
-    recent = tuple(other for other in edits if other.at > edits[-1].at - SETTLING)
-    EDITS.put(branch, item, recent, index)
+    edits = (*EDITS.of(branch).get(item, ()), edit)
+    if len(edits) > 1 and edits[-2].at >= edit.at:
+        others = {*edits} - {Edit(edit.at)}
+        edits = tuple(sorted({*others, edit}, key=lambda other: (other.at, other.by or 0)))
+    first = bisect_right(edits, edits[-1].at - SETTLING, key=attrgetter("at"))
+    EDITS.put(branch, item, edits[first:], index)
     given = APPROVALS.of(branch).get(item)
     if given is not None and edit.voids(given.by.id, given.at):
         APPROVALS.drop(branch, item, index)
