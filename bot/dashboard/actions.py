@@ -1,4 +1,4 @@
-"""What the forms of ``actions.html`` do. Each is decided like its comment command, with the role on GitHub then."""
+"""What the forms of ``actions.html`` do. Each is decided like its comment command, and checks the role again."""
 
 import re
 from collections.abc import Awaitable, Callable, Sequence

@@ -22,13 +22,13 @@ from bot.vocabulary import Index, Instant, IssueId, TextId
 
 log = structlog.get_logger()
 LARGE = 2_000
-"""Items from which on pages may lag behind the state."""
+"""With at least this many items, pages may lag behind the state."""
 OLDEST = 60_000
 """Milliseconds after which a result is not used, even if the log has not grown: pages depend on the time."""
 REST, LEAST_REST = 3, 1_500
-"""A result is renewed when it is so many times as old as the CPU time that it took, or else so many milliseconds."""
+"""A result is not renewed before ``REST`` times the CPU time that it took, nor before ``LEAST_REST`` milliseconds."""
 RENEWAL = 2_500
-"""A result is used for so many milliseconds beyond its rest, counted from the first entry that it lacks."""
+"""Milliseconds allowed for a renewal. After a change, a result is used for this long plus its ``rest``."""
 KEPT = 256
 """Results of each kind."""
 

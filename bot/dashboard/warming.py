@@ -14,7 +14,7 @@ from bot.dashboard.viewers import Viewers
 from bot.vocabulary import Language
 
 HUGE = 20_000
-"""Items from which on it is worth the CPU time."""
+"""With fewer items, working ahead is not worth the CPU time."""
 PAUSE = 2.5
 """Seconds between two looks at the home page. With the time to compute it, that is less than a result may lag."""
 UNREAD = 2_000

@@ -7,7 +7,7 @@ from bot.dashboard.plan_views.contents import Contents, Part, Task
 from bot.work.status import Status
 
 CARDS, ENDED, LISTED = 20, 8, 100
-"""Of one column: on the board, there if its work has ended, and on a page that has only this status."""
+"""The most cards of a column: usually, if it is done or dropped, and on a page filtered by its status."""
 COLUMNS = (
     *(None, Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW),
     *(Status.BLOCKED, Status.ON_HOLD, Status.DONE, Status.DROPPED),
