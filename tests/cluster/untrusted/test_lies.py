@@ -94,7 +94,8 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
 
         status = group.service("executor").status
         await group.until(lambda: "refused 2 requests" in status().members[3].note)
-        assert ALTERED in status().members[3].note
+        # A replica whose refusal was not needed may finish the first check after the second.
+        assert status().members[3].note.endswith((NOT_SENT, ALTERED))
         await post(group, hook.guid, hook.body)
         await group.settled(replies=1)
         assert "/ecos link" in life.comments()[0]
