@@ -46,7 +46,7 @@ settings.register_profile(
     "short",
     deadline=None,
     derandomize=True,
-    max_examples=30,
+    max_examples=16,
     suppress_health_check=[HealthCheck.too_slow],
 )
 settings.register_profile(

@@ -58,6 +58,7 @@ async def test_an_import_that_the_rate_limit_holds_back_says_until_when(tmp_path
     assert code == 0
 
 
+@pytest.mark.long
 async def test_a_github_that_fails_is_quoted_with_the_next_try(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         down = Rule(Status(502), "GET", "/issues/comments$", times=FOR_EVER)

@@ -19,6 +19,7 @@ GOLD = [load(file) for file in FILES]
 PLACES = len(BRIEF.work) + len(BRIEF.theory)
 
 
+@pytest.mark.long
 def test_a_crew_returns_what_its_model_finds_in_labelled_plans(home: Home) -> None:
     for gold in GOLD:
         finished = home.run(replace(job(), brief=gold.brief))

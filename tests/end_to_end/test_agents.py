@@ -40,6 +40,7 @@ async def test_from_registration_to_revocation(tmp_path: Path) -> None:
         assert (await ecos(life.environment, "rebuild", "--check"))[0] == 0
 
 
+@pytest.mark.long
 async def test_offers_follow_by_themselves(tmp_path: Path) -> None:
     assign = ("crewai", "--assign-tasks", "--algorithm", "greedy", "--apply")
     async with sandbox(tmp_path) as life, lived_in(life) as replica:

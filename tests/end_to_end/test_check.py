@@ -80,6 +80,7 @@ def job(life: Life) -> dict[str, str]:
     return token(life, repositories=["KIVA"], permissions=PERMISSIONS)
 
 
+@pytest.mark.long
 async def test_it_says_the_same_as_the_check_of_the_app(
     tmp_path: Path, observer: Observer | None
 ) -> None:

@@ -25,6 +25,7 @@ async def link(life: Life, replica: Running, text: str) -> None:
     await settled(life, replica)
 
 
+@pytest.mark.long
 async def test_a_follower_goes_on_after_a_restart_until_its_token_is_revoked(
     tmp_path: Path,
 ) -> None:

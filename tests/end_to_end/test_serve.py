@@ -84,7 +84,7 @@ async def test_a_second_bot_in_the_same_folder_is_refused(tmp_path: Path) -> Non
     assert out == ""
 
 
-@pytest.mark.parametrize("sign", [SIGTERM, SIGINT])
+@pytest.mark.parametrize("sign", [SIGTERM, pytest.param(SIGINT, marks=pytest.mark.long)])
 async def test_it_serves_without_github_and_stops_when_told(tmp_path: Path, sign: int) -> None:
     given = environment(tmp_path / "data", "http://127.0.0.1:1/api")
     async with serving(given, FRESH) as served:
@@ -100,6 +100,7 @@ async def test_it_serves_without_github_and_stops_when_told(tmp_path: Path, sign
     assert "Traceback" not in served.err
 
 
+@pytest.mark.long
 async def test_webhooks_get_in_while_somebody_holds_more_connections_than_it_may_open_files(
     tmp_path: Path,
 ) -> None:

@@ -93,6 +93,7 @@ async def test_a_dropped_job_leads_to_a_draft_by_words(tmp_path: Path) -> None:
     assert (draft.engine, draft.fault) == (Engine.TEMPLATE, CrewFault.BROKEN)
 
 
+@pytest.mark.long
 async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         life.environment["ECOS_LOCAL_QUEUES"] = "none"

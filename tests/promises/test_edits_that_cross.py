@@ -105,6 +105,7 @@ def test_of_edits_at_any_moments_none_is_lost_in_silence(
     assert survives(edited(PLANS[plan], moments, replaced=replaced), len(moments), plan)
 
 
+@pytest.mark.long
 def test_an_edit_on_top_of_ours_stays_and_one_sentence_tells_of_the_other() -> None:
     told = [
         harness

@@ -576,7 +576,7 @@ def test_every_kind_of_action_has_a_case() -> None:
     assert writes().keys() == {case.kind for case in CASES.values()}
 
 
-@pytest.mark.each_choice(2)
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("stale_lists", [0, 3_000])
 @pytest.mark.parametrize("trouble", TROUBLES)
 @pytest.mark.parametrize("case", CASES)

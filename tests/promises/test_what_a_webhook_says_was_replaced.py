@@ -75,6 +75,7 @@ class Misled(Sectioned):
         return with_plain_ends(self.people) == with_plain_ends(self.past[-1])
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("news", NEWS)
 @pytest.mark.parametrize("field", [*RIGHT, *WRONG])
 def test_a_text_that_nobody_edits_meanwhile_stays(field: str, news: str) -> None:

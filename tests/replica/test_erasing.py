@@ -142,7 +142,7 @@ def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
     return steps, Finished(alike(job.brief), Engine.TEMPLATE)
 
 
-@pytest.mark.each_choice(1)
+@pytest.mark.long
 @pytest.mark.parametrize("commit", [5, 100])
 @pytest.mark.parametrize("crew", [plainly, wordy], ids=["plainly", "wordy"])
 def test_whenever_it_goes_what_crews_were_told_of_it_goes_too(commit: int, crew: Crew) -> None:

@@ -52,7 +52,7 @@ DRAFTING = 1_000
 FLUENCE = place("FLUENCE#20").repo
 FAILED_ONCE = (141, 195, 196, 205)
 DRAFTED = range(DRAFTING, DRAFTING + (3 if not LONG else 60))
-SEEDS = (*range(120 if LONG else 6), *FAILED_ONCE, *DRAFTED)
+SEEDS = (*range(120 if LONG else 3), *FAILED_ONCE, *DRAFTED)
 ACTS = 14
 
 

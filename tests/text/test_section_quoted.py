@@ -53,6 +53,7 @@ CUT: dict[str, Callable[[str], str]] = {
 }
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("wrapped", WRAPPED)
 @pytest.mark.parametrize("quoted", [OWN, OTHERS], ids=["our own", "another's"])
 @pytest.mark.parametrize("cut", CUT)

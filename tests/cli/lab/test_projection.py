@@ -30,6 +30,7 @@ def of_kind(lines: list[Line], kind: str) -> Iterator[Line]:
     return (line for line in lines if line.get("effect") and line["effect"]["kind"] == kind)
 
 
+@pytest.mark.long
 def test_another_play_of_the_same_story_comes_to_the_same(small: Played, tmp_path: Path) -> None:
     again = play(tmp_path)
 

@@ -16,6 +16,7 @@ LONGER = (
         "every-key",
         "moved-links",
         "renamed-account",
+        "reply-limit",
         "returning",
         "sessions",
     ),

@@ -88,6 +88,7 @@ def spoil(life: Life) -> None:
     life.world.store = replace(store, app=app)
 
 
+@pytest.mark.long
 async def test_a_gate_that_no_ruleset_requires_is_named(
     tmp_path: Path, observer: Observer | None
 ) -> None:

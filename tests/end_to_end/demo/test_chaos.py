@@ -74,6 +74,7 @@ def terms(folder: Path) -> int:
     return int(count)
 
 
+@pytest.mark.long
 def test_the_button_kills_the_bot_and_another_life_answers(tmp_path: Path) -> None:
     with (
         staying("--story", SMALL, "--keep", tmp_path) as process,

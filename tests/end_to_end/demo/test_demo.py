@@ -77,6 +77,7 @@ def report(ended: subprocess.CompletedProcess[str]) -> dict[str, Any]:
     return told
 
 
+@pytest.mark.long
 def test_the_first_story_holds_to_its_last_expectation() -> None:
     ended = demo("--once", "--json", "--story", "first")
 
@@ -330,6 +331,7 @@ def test_closing_the_issue_that_it_names_turns_a_check_green(tmp_path: Path) -> 
             assert process.poll() is None
 
 
+@pytest.mark.long
 def test_the_command_that_it_prints_works_on_the_running_bot() -> None:
     with staying("--story", SMALL) as process:
         address(process)

@@ -43,9 +43,8 @@ def conclusions(harness: ReplicaHarness) -> dict[str | None, int]:
     return found
 
 
-@pytest.mark.parametrize(
-    "many", [100, pytest.param(1_000, marks=pytest.mark.long)], ids=["some", "thousands"]
-)
+@pytest.mark.long
+@pytest.mark.parametrize("many", [100, 1_000], ids=["some", "thousands"])
 def test_checks_go_before_comments_and_each_is_right(many: int) -> None:
     harness = ReplicaHarness(policy=policy(checks="gate"), store=busy(many, many))
     harness.wait(2 * HOUR)

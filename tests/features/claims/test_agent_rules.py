@@ -98,6 +98,7 @@ def test_a_label_approves_a_text_until_it_is_edited(polls: bool, edit: tuple[str
     assert rest(harness).ready("bob") == [item]
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("polls", [False, True])
 @pytest.mark.parametrize("order", [1, -1], ids=["edit first", "approval first"])
 @pytest.mark.parametrize("approval", [(acts.AddLabel, LABEL), (acts.Comment, "/ecos approve-text")])

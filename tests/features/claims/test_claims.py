@@ -99,6 +99,7 @@ def push(harness: AgentHarness, by: str) -> None:
     harness.propose(Received(pushed.inbound), "push")
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("by", ["tom", "anna"])
 @pytest.mark.parametrize("sign", ["call", "comment", "push", "pull request"])
 def test_only_the_holder_s_signs_of_life_renew(harness: AgentHarness, sign: str, by: str) -> None:

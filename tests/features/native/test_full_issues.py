@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+import pytest
 from immutables import Map
 
 from bot.lab.sandbox import acts
@@ -78,6 +79,7 @@ def test_the_limits_are_those_of_the_sandbox() -> None:
     assert MOST == {Relation.PART_OF: MOST_CHILDREN, Relation.DEPENDS_ON: MOST_PER_RELATION}
 
 
+@pytest.mark.long
 def test_far_too_many_parts_cost_hardly_a_refused_write() -> None:
     many = 3_000 if LONG else 400
     harness = lived(stated(many, "Part of #29"))

@@ -504,6 +504,7 @@ def flipped(relation: str, stated: bool, pause: int, harness: ReplicaHarness) ->
     return harness
 
 
+@pytest.mark.each_choice(1)
 @EITHER
 @pytest.mark.parametrize("stated", [False, True])
 def test_words_that_change_while_their_relation_is_written_count(

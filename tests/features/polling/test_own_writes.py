@@ -159,6 +159,7 @@ def test_the_users_edit_of_the_roll_up_is_hers_and_is_replaced() -> None:
     assert (harness.shown(PLAN), harness.links(confirmed=False)) == (before, LINKS)
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("by", ["anna", "tom"])
 @pytest.mark.parametrize("where", [PLAN, "ECOYSTEM#236"])
 def test_a_copy_is_its_writers_and_is_left_alone(by: str, where: str) -> None:
@@ -305,6 +306,7 @@ def test_after_a_backup_is_restored_nothing_is_written_twice(journal: str) -> No
     assert not {"text", "CommentWritten"} & {*harness.heard_from("anna")}
 
 
+@pytest.mark.long
 def test_a_new_data_folder_goes_on_with_the_old_roll_up_and_leaves_its_copy() -> None:
     harness = busy()
     old = roll_up(harness)

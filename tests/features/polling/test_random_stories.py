@@ -116,7 +116,7 @@ def shown(harness: ReplicaHarness, items: list[IssueRef]) -> dict[object, object
     return outcome
 
 
-@pytest.mark.parametrize("seed", range(60 if LONG else 2), ids=lambda seed: f"seed-{seed}")
+@pytest.mark.parametrize("seed", range(60 if LONG else 1), ids=lambda seed: f"seed-{seed}")
 def test_each_step_ends_as_with_webhooks(seed: int) -> None:
     twins = Twins(seed, None if seed % 4 == 3 else "anna")
     hooked, polled = twins.both

@@ -79,6 +79,7 @@ def test_an_app_keeps_an_adoption_by_command() -> None:
     assert len(harness.shown(PLAN)) == 1
 
 
+@pytest.mark.long
 def test_an_app_that_is_not_installed_yet_waits_and_loses_nothing() -> None:
     harness = busy()
     harness.act(acts.Uninstall("anna", "gerivdb"))

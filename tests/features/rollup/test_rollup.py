@@ -102,6 +102,7 @@ def listed(text: str) -> int:
     return len(rows) + sum(map(int, re.findall(r"\n\n… and (\d+) more\n\n</details>", work)))
 
 
+@pytest.mark.each_choice(1)
 @pytest.mark.parametrize("state", ItemState)
 @pytest.mark.parametrize("title", ["A title", "`@" * 100 + "é" * 500])
 def test_two_thousand_children_fit_and_what_is_left_out_is_counted(

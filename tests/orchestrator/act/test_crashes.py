@@ -75,6 +75,7 @@ def test_a_crash_before_any_effect_changes_nothing_that_shows(kept: float) -> No
         assert wanted(harness) == CALM, f"after a crash before effect {nth}"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "trouble",
     [TimeoutAfter(), LateWrite(Duration(14_000)), Status(502)],

@@ -13,6 +13,7 @@ from bot.orchestrator.rules import ruleset
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Decided, Parked, ParkedChoice, PolicyAdopted, Received, Unparked
 from bot.vocabulary import Duration
+from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, place, policy
 from tests.replica.virtual import Course
 
@@ -46,7 +47,7 @@ def seen(harness: ReplicaHarness) -> object:
     )
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(12 if LONG else 4))
 def test_duplicated_delayed_and_reordered_webhooks_end_the_same(seed: int) -> None:
     rates = WebhookRates(duplicated=0.5, delayed=0.4, reordered=0.4, longest_delay=Duration(600))
 

@@ -16,7 +16,7 @@ from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
 
 
-@pytest.mark.parametrize("seed", range(200 if LONG else 12), ids=lambda seed: f"seed-{seed}")
+@pytest.mark.parametrize("seed", range(200 if LONG else 4), ids=lambda seed: f"seed-{seed}")
 def test_links_and_relations_follow_the_last_words(seed: int) -> None:
     dice = Random(seed)
     faults = Chaos(seed, scenes=1).faults

@@ -201,6 +201,7 @@ def test_what_is_deleted_while_it_is_listed_does_not_come_back() -> None:
     assert place("WAZAA#45").number not in {item.number for item in harness.state.items}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("few", [FEW, 10_000], ids=["as shipped", "without the pause"])
 def test_who_speaks_meanwhile_goes_first(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.import_worker.FEW", few)

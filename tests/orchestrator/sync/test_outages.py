@@ -172,7 +172,8 @@ def removed(harness: ReplicaHarness, wait: Wait) -> None:
     wait(DAY)
 
 
-@pytest.mark.parametrize("crash", [pytest.param(0, marks=pytest.mark.long), 12])
+@pytest.mark.long
+@pytest.mark.parametrize("crash", [0, 12])
 def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> None:
     """WAZAA#32 to #34 are part of the plan, and ecos made them sub-issues."""
     harnesses = ReplicaHarness(), ReplicaHarness()

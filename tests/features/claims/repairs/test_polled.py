@@ -44,6 +44,7 @@ def test_a_failure_is_found_and_a_rerun_ends_its_repair(shift: Shift, report: An
     assert shift.warnings == []
 
 
+@pytest.mark.long
 def test_verdicts_dismissals_and_the_command_are_found(shift: Shift) -> None:
     def needs() -> Any:
         return shift.call("ada", Context(ISSUE))["pull_requests"][0]["needs_repair"]
