@@ -28,7 +28,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.vocabulary import DAY, Instant, IssueId, Language
 from bot.work.graph import reached
-from bot.work.plan import progress
+from bot.work.plan import has_work, progress
 from bot.work.status import is_dropped
 
 Waits = dict[IssueId, dict[IssueId, bool]]
@@ -170,7 +170,7 @@ def _history(pieces: Iterable[Sequence[IssueId]], audience: Audience) -> History
 def _below(master: IssueId, audience: Audience, item: IssueId) -> set[IssueId]:
     """The work of ``item``, open or not. Other master issues may coordinate each other."""
     work = audience.work
-    found = progress(item, work).items if work.work_of(item) else set()
+    found = progress(item, work).items if item == master or has_work(item, work) else set()
     peers = (
         work.masters - work.parts(item).keys() if item != master and item in work.masters else ()
     )

@@ -15,7 +15,7 @@ from bot.state.feature_tables.claims import taken
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId, Language
-from bot.work.graph import reached
+from bot.work.plan import contained
 from bot.work.status import Why, ending
 from bot.work.texts import as_data
 
@@ -43,9 +43,8 @@ class Plan:
         self.path = f"/masters/{name}/{master.number}"
 
     @cached_property
-    def _own(self) -> set[IssueId]:
-        work = self.audience.work
-        return {*reached(self.master, lambda one: map(work.original, work.work_of(one)))}
+    def contained(self) -> dict[IssueId, IssueId]:
+        return contained(self.master, self.audience.work)
 
     @cached_property
     def forecast(self) -> Forecast:
@@ -53,7 +52,7 @@ class Plan:
 
     def having(self, status: str) -> list[IssueId]:
         if status == INDIRECT:
-            return [one for one in self.picture.open if one not in self._own]
+            return [one for one in self.picture.open if one not in self.contained]
         return [one for one, its in self.status.items() if its == status]
 
     def summary(self) -> Data:
@@ -78,7 +77,7 @@ class Plan:
             "item": self.viewer.item(item),
             "status": "not planned" if ending(item, state) is Why.NOT_PLANNED else status,
             **as_data(self.audience.work.standing(item), self.audience.short, "work_status"),
-            "indirect": self.audience.open(item) and item not in self._own,
+            "indirect": self.audience.open(item) and item not in self.contained,
             "stage": held.stage.value.replace("-", " ") if held else None,
             "by": held.by if held else None,
             "pull": self.viewer.item(held.pull) if held and held.pull else None,
@@ -116,7 +115,7 @@ class Plan:
     def checks(self) -> Data:
         """Of open pull requests that are work, or close some; first those that wait."""
         state = self.audience.state
-        work, model = self._own.intersection(self.picture.open), self.audience.work
+        work, model = self.contained.keys() & self.picture.open, self.audience.work
         work.update([pull for one in work for pull in model.near(one).closed_by])
         pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
 

@@ -91,6 +91,23 @@ def _progress(plan: IssueId, work: Work) -> Progress:
     return Progress(tuple(pieces))
 
 
+def contained(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
+    """The work of ``plan`` at any depth, open or not, parents first. Each maps to its parent nearest to the plan."""
+    parents: dict[IssueId, IssueId] = {}
+    for whole in (queue := [plan]):
+        for item in (one for piece in progress(whole, work).pieces for one in piece.items):
+            if item != plan and item not in parents:
+                parents[item] = whole
+                if has_work(item, work):
+                    queue.append(item)
+    return parents
+
+
+def has_work(item: IssueId, work: Work) -> bool:
+    """Whether ``item`` brings work of its own into a plan. A dropped item does not."""
+    return bool(work.work_of(item)) and not is_dropped(item, work.state)
+
+
 def scope(plan: IssueId, work: Work) -> set[IssueId]:
     """The open items in the work of ``plan``, at any depth, and all items that they or the plan wait for."""
 

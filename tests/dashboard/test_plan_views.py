@@ -9,7 +9,7 @@ import pytest
 
 from bot.dashboard.filters import Filters
 from bot.dashboard.page import Data, Viewer
-from bot.dashboard.plan import Plan
+from bot.dashboard.plan import INDIRECT, Plan
 from bot.dashboard.plan_views import board, tree
 from bot.dashboard.plan_views.burn_up import burn_up
 from bot.dashboard.plan_views.contents import Contents
@@ -20,6 +20,7 @@ from bot.vocabulary import DAY, Instant, Relation
 from tests.dashboard import test_forecast
 from tests.dashboard.test_masters import PAGE, PLAN, TASKS
 from tests.dashboard.visitor import Visitor
+from tests.features.awareness.team import Team
 from tests.features.claims.harness import AgentHarness
 from tests.features.rollup import test_rollup
 from tests.replica.harness import place, policy
@@ -215,3 +216,22 @@ def test_the_band_leads_from_today_to_both_dates() -> None:
     assert chart["done"].split()[:: len(chart["done"].split()) - 1] == ["0,100", "77,20"]
     scene.state.items = scene.state.items.delete(master.id)
     assert burn_up(plan_of(scene)) is None, "in the past, parts may be known before their plan"
+
+
+def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> None:
+    team = Team()
+    dropped, waiting = team.add("A"), team.add("B")
+    part = team.add("C", f"Part of {dropped}")
+    team.add("D", f"Part of {dropped}")
+    team.say("anna", waiting, f"Depends on {part}")
+    team.act(acts.CloseIssue("anna", place(dropped).repo, place(dropped).number, completed=False))
+    team.flow()
+    unused: Any = None
+    plan = Plan(team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
+
+    assert Contents(plan, Filters()).outside == plan.having(INDIRECT) == [team.id(part)]
+    assert plan.forecast.details == (
+        "Open items: 1.",
+        "Blockers outside the plan: 1.",
+        "2 items must be finished one after another.",
+    )

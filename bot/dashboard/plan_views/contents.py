@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from bot.dashboard.filters import Filters, searchable
 from bot.dashboard.page import Data
-from bot.dashboard.plan import Plan, some
+from bot.dashboard.plan import INDIRECT, Plan, some
 from bot.record.fact import PlanEntry
 from bot.state.feature_tables.claims import Stage, taken
 from bot.state.feature_tables.runs import failing
 from bot.vocabulary import IssueId
-from bot.work.plan import Progress, is_pull, progress
+from bot.work.plan import Progress, has_work, is_pull, progress
 from bot.work.status import STATUS_OF, Status, Why, is_dropped
 from bot.work.texts import reason_words
 
@@ -43,19 +43,11 @@ class Contents:
         self.plan, self.filters, self._texts = plan, filters, texts
         self.work = work = plan.audience.work
         self.passes = cache(filters.passes(plan.audience))
-        self.progress: dict[IssueId, Progress] = {}
-        self.parts: dict[IssueId, list[Part]] = {}
-        self.parent: dict[IssueId, IssueId] = {}
+        self.parent, self.outside = plan.contained, plan.having(INDIRECT)
+        wholes = (plan.master, *(one for one in self.parent if has_work(one, work)))
+        self.progress = {one: progress(one, work) for one in wholes}
+        self.parts = {one: self._parts(one, found) for one, found in self.progress.items()}
         self._words: dict[Task, str] = {}
-        for whole in (queue := [plan.master]):
-            found = plan.picture.progress if whole == plan.master else progress(whole, work)
-            self.progress[whole], self.parts[whole] = found, self._parts(whole, found)
-            for part in self.parts[whole]:
-                if not isinstance(part, Task) and part not in self.parent:
-                    self.parent[part] = whole
-                    if work.work_of(part) and not is_dropped(part, work.state):
-                        queue.append(part)
-        self.outside = [one for one in plan.picture.open if one not in self.parent]
         ended = (one for one in self.parent if not work.is_open(one))
         self.listed: list[Part] = [
             *plan.picture.open,
