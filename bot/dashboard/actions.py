@@ -1,6 +1,5 @@
 """What the forms of ``actions.html`` do. Each is decided like its comment command, and checks the role again."""
 
-import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from functools import partial
@@ -21,6 +20,7 @@ from bot.record.text import Text
 from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
 from bot.state.feature_tables.holds import open_question
 from bot.system.tasks import wait_for
+from bot.text.markdown.strip import without_markup
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId
 
 TIMEOUT = 20.0
@@ -33,7 +33,6 @@ _NO_RIGHT = message(
     "Your role on GitHub does not allow this. A draft needs write rights in its repository, all else triage rights."
 )
 _OUTDATED = (MistakeKind.NO_SUCH_ITEM, MistakeKind.NO_SUCH_DRAFT, MistakeKind.DRAFT_EDITED_SINCE)
-_MARKUP = re.compile(r"\[((?:\\.|[^\]\\])*)\]\(https?://[^)\s]*\)|<!-- -->")
 
 
 def target(viewer: Viewer, item: IssueId) -> str:
@@ -98,7 +97,7 @@ async def _submit(viewer: Viewer, request: Request, inbound: FeatureInbound, *te
     if refusals:
         where = viewer.audience.state.repositories[inbound.item.repo].snapshot
         text = reply(refusals, replace(viewer.audience, where=where))
-        raise UserMistake(re.sub(r"\\(\W)", r"\1", _MARKUP.sub(r"\1", text)))
+        raise UserMistake(without_markup(text))
 
 
 async def _item(

@@ -3,13 +3,12 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from markdown_it import MarkdownIt
-
 from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.ranking import sentence, silencing
 from bot.features.awareness.signal import Signal
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
+from bot.text.markdown.strip import without_markup
 from bot.vocabulary import IssueId
 
 NAMED = 5
@@ -44,17 +43,6 @@ def drafts(master: IssueId, viewer: Viewer) -> Iterator[Data]:
                 "item": viewer.item(master),
                 "purpose": draft.purpose.value,
                 "since": iso(draft.shown_at),
-                "text": "".join(_words(text)).strip(),
+                "text": without_markup(text),
                 "url": f"{viewer.item(master)['url']}#issuecomment-{draft.comment}",
             }
-
-
-def _words(markdown: str) -> Iterator[str]:
-    """The text without its marks and addresses, a line for each paragraph."""
-    for block in MarkdownIt().parse(markdown):
-        yield {"list_item_open": "• ", "fence": block.content}.get(block.type, "")
-        for one in block.children or ():
-            if one.type != "html_inline":
-                yield "\n" if one.tag == "br" else one.content
-        if block.children:
-            yield "\n"
