@@ -6,6 +6,8 @@ from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from typing import Any, TypeVar
 
+import structlog
+
 from bot.errors import Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown
 from bot.log.port import Log
@@ -15,6 +17,7 @@ from bot.record.plain import from_plain, to_plain
 from bot.system.notifier import Notifier
 from bot.vocabulary import Index
 
+_log = structlog.get_logger()
 Params = TypeVar("Params")
 Result = TypeVar("Result")
 
@@ -126,9 +129,15 @@ class Group:
         if (view := self.view) is None:
             return run
 
-        def hear(_: Identity, body: bytes) -> None:
-            with suppress(Outage):  # from another version of ecos
+        def hear(sender: Identity, body: bytes) -> None:
+            try:
                 run(_value(takes, body))
+            except Outage:
+                _log.warning(
+                    "a member is another version of ecos: finish the upgrade",
+                    member=sender.name,
+                    topic=topic,
+                )
 
         def call(params: Params) -> None:
             run(params)

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from structlog.testing import capture_logs
 
 from bot import __version__
 from bot.cluster.mesh.mesh import Mesh
@@ -41,7 +42,8 @@ class Seat:
     """One member. It is named for the repository with its name, and hears of a new leader when it catches up."""
 
     def __init__(self, team: "Team", peers: Mesh) -> None:
-        self.team, self.peers, self.leader, group = team, peers, team.leader, Group()
+        self.team, self.peers, self.leader = team, peers, team.leader
+        self.group = group = Group()
         self.dispatcher = Dispatcher(
             Queue(team.bus, "q", wall_clock, QueueLimits(DAY, 5, DAY)), group
         )
@@ -105,8 +107,19 @@ async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
         yield team
         for task in team.tasks:
             task.cancel()
-        await asyncio.wait(team.tasks)
+        await asyncio.gather(*team.tasks, return_exceptions=True)
     await team.bus.close()
+
+
+async def test_a_message_of_another_version_is_logged(team: Team) -> None:
+    a, b, _ = team.seats()
+    heard = list[Job]()
+    b.group.at_all("news", Job, heard.append)
+    tell = a.group.at_all("news", Nothing, lambda _: None)
+    with capture_logs() as logs:
+        tell(Nothing())
+        await until(lambda: any("another version" in one["event"] for one in logs))
+    assert (heard, logs[-1]["member"]) == ([], "a")
 
 
 async def test_jobs_go_by_name_then_by_load_and_leave_a_dead_member(team: Team) -> None:
