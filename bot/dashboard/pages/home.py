@@ -146,8 +146,7 @@ def _claims(viewer: Viewer) -> Data:
 
 
 def _is_run(item: IssueId, state: State) -> bool:
-    run = AGENT_RUNS.of(state).get(item)
-    return bool(run and run.attempts and run.attempts[-1].ending is None)
+    return (run := AGENT_RUNS.of(state).get(item)) is not None and run.is_running
 
 
 def _reviews(viewer: Viewer, items: Iterable[IssueId], planned: set[IssueId]) -> Data:

@@ -60,7 +60,7 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
     state, triage = viewer.audience.state, await viewer.may(Permission.TRIAGE, item.repo)
     run, need = AGENT_RUNS.of(state)[item], need_of(item, state)
     last = _current(run.attempts[-1], parts) if run.attempts else None
-    at_work, workable = last is not None and last.ending is None, is_workable(item, state)
+    at_work, workable = run.is_running, is_workable(item, state)
     total = run.total + Use(time=last.time, cost=last.cost or 0) if last and at_work else run.total
     how = "stopping" if at_work else "stopped"
     if need is not Need.STOPPED or not workable:

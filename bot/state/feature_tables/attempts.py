@@ -90,6 +90,10 @@ class Run:
     pull: IssueId | None = None
     need: Need | None = None
 
+    @property
+    def is_running(self) -> bool:
+        return bool(self.attempts) and self.attempts[-1].ending is None
+
 
 @dataclass(frozen=True, slots=True)
 class Booking:

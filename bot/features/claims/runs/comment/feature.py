@@ -44,7 +44,7 @@ def comment(item: IssueId, audience: Audience) -> str | None:
         TEXTS[audience.language].run(
             rows=[_row(attempt, audience) for attempt in run.attempts],
             earlier=run.attempts[0].number - 1,
-            running=run.attempts[-1].ending is None,
+            running=run.is_running,
             pull=audience.name(pull) if pull else "",
             need=run.need or "",
         )
