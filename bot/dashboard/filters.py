@@ -16,7 +16,8 @@ from bot.text.relations import unaccented
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.order import may_have
-from bot.work.status import Status, Work
+from bot.work.reasons import Status
+from bot.work.status import Work
 
 LONGEST, MOST_WORDS = 300, 20
 STATUSES = tuple(one.value for one in reversed(Status))

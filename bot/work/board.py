@@ -10,7 +10,8 @@ from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.changes import affected, changed, setting, shape
 from bot.work.order import Ranked, Ranker, Sorted, is_backlog, open_items, sort_out
 from bot.work.plan import scope
-from bot.work.status import Status, Work
+from bot.work.reasons import Status
+from bot.work.status import Work
 
 PLANS = 64
 """The number of plans whose open items are cached."""

@@ -14,7 +14,8 @@ from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.changes import TABLES
 from bot.work.graph import reached
 from bot.work.plan import scope
-from bot.work.status import TAKEN, Status, Work, is_workable
+from bot.work.reasons import TAKEN, Status
+from bot.work.status import Work, is_workable
 
 COUNTED = 100
 """The cap on the count of items that wait for one item."""

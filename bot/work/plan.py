@@ -7,7 +7,8 @@ from bot.frozen import dataclass
 from bot.record.fact import PlanEntry
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached
-from bot.work.status import Status, Work, is_done, is_dropped
+from bot.work.reasons import Status
+from bot.work.status import Work, is_done, is_dropped
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,10 +1,6 @@
-"""The status of an item, and the reasons for it. Every rule that changes a status is in this file.
-
-:data:`STATUS_OF` says which status each reason leads to. An item has the first status that one of its reasons gives.
-"""
+"""The status of an item, and the reasons for it. Every rule that changes a status is in this file."""
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from enum import StrEnum
 from functools import cache, cached_property
 from operator import attrgetter
 
@@ -16,7 +12,7 @@ from bot.state import repo_settings
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.attempts import Need, need_of
 from bot.state.feature_tables.branches import has_change_of, is_on_side_branch
-from bot.state.feature_tables.claims import Stage, Taken, marked, taken
+from bot.state.feature_tables.claims import Stage, marked, taken
 from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.plans import DIGESTS
 from bot.state.feature_tables.waivers import WAIVED
@@ -26,101 +22,10 @@ from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.closing import closings
 from bot.work.graph import Graph, own_proofs, reached
+from bot.work.reasons import STATUS_OF, Reason, Standing, Status, Why
 
 OUTSIDER_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
-
-
-class Status(StrEnum):
-    DONE = "done"
-    DROPPED = "dropped"
-    ON_HOLD = "on hold"
-    BLOCKED = "blocked"
-    IN_REVIEW = "in review"
-    IN_PROGRESS = "in progress"
-    READY = "ready"
-
-
-TAKEN = (Status.IN_PROGRESS, Status.IN_REVIEW)
-
-
-class Why(StrEnum):
-    COMPLETED = "completed"
-    MERGED = "merged"
-    NOT_PLANNED = "not-planned"
-    UNMERGED = "unmerged"
-    REPLACED = "replaced"
-    """Closed as a duplicate."""
-    QUESTION = "question"
-    DROP_PROPOSED = "drop-proposed"
-    GIVEN_BACK = "given-back"
-    STOPPED = "stopped"
-    LABEL = "label"
-    DUPLICATE = "duplicate"
-    PARENT_DROPPED = "parent-dropped"
-    ARCHIVED = "archived"
-    WAITS = "waits"
-    WAITS_FOR_DROPPED = "waits-for-dropped"
-    OPEN_PULL = "open-pull"
-    SIDE_BRANCH = "side-branch"
-    """Merged into a branch that has not reached the default one."""
-    HAS_PULL = "has-pull"
-    TAKEN = "taken"
-    OPEN_PARTS = "open-parts"
-    MASTER = "master"
-    DIGEST = "digest"
-    UPSTREAM = "upstream"
-
-
-STATUS_OF = {
-    Why.COMPLETED: Status.DONE,
-    Why.MERGED: Status.DONE,
-    Why.NOT_PLANNED: Status.DROPPED,
-    Why.UNMERGED: Status.DROPPED,
-    Why.REPLACED: Status.DROPPED,
-    Why.QUESTION: Status.ON_HOLD,
-    Why.DROP_PROPOSED: Status.ON_HOLD,
-    Why.GIVEN_BACK: Status.ON_HOLD,
-    Why.STOPPED: Status.ON_HOLD,
-    Why.LABEL: Status.ON_HOLD,
-    Why.DUPLICATE: Status.ON_HOLD,
-    Why.PARENT_DROPPED: Status.ON_HOLD,
-    Why.ARCHIVED: Status.ON_HOLD,
-    Why.WAITS: Status.BLOCKED,
-    Why.WAITS_FOR_DROPPED: Status.BLOCKED,
-    Why.OPEN_PULL: Status.IN_REVIEW,
-    Why.SIDE_BRANCH: Status.IN_REVIEW,
-    Why.HAS_PULL: Status.IN_REVIEW,
-    Why.TAKEN: Status.IN_PROGRESS,
-    Why.OPEN_PARTS: Status.IN_PROGRESS,
-    Why.MASTER: Status.IN_PROGRESS,
-    Why.DIGEST: Status.IN_PROGRESS,
-    Why.UPSTREAM: Status.IN_PROGRESS,
-}
-
-
-@dataclass(frozen=True, slots=True)
-class Reason:
-    """``items``: the blockers, parts, pull request, parent or original in question. ``through``: the parent that has
-    the dependency, if it is inherited. ``taken``: who works on the item. ``label``: as the configuration spells it.
-    ``plan``: the issue whose entry states the dependency. ``asker``: whose question is open.
-    """
-
-    why: Why
-    items: tuple[IssueId, ...] = ()
-    through: IssueId | None = None
-    taken: Taken | None = None
-    label: str = ""
-    plan: IssueId | None = None
-    asker: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class Standing:
-    """``reasons``: all that apply, those for ``status`` first. A ready item has none."""
-
-    status: Status
-    reasons: tuple[Reason, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

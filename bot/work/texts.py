@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from bot.state.feature_tables.claims import MOST_LAPSES, Taken
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
-from bot.work.status import Reason, Standing, Status
+from bot.work.reasons import Reason, Standing, Status
 
 TEXTS = Texts(__file__)
 NAMED = 3

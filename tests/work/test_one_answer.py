@@ -19,7 +19,8 @@ from bot.record.policy import Agent
 from bot.vocabulary import RepoName
 from bot.work import board
 from bot.work.order import may_have, open_items, sort_out
-from bot.work.status import Status, Work, for_readers
+from bot.work.reasons import Status
+from bot.work.status import Work, for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness

@@ -17,7 +17,7 @@ from bot.state.repo_settings import masters
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.work.order import Ranked, open_items, sort_out
-from bot.work.status import Status
+from bot.work.reasons import Status
 from bot.work.texts import as_data
 
 Data = dict[str, Any]

@@ -11,7 +11,7 @@ from bot.dashboard.page import Data
 from bot.dashboard.plan import Plan
 from bot.features.awareness.ranking import critical_path
 from bot.vocabulary import IssueId
-from bot.work.status import Status
+from bot.work.reasons import Status
 
 WITH_DONE = 30
 """Dependencies that are done are drawn while the graph has no more nodes than this."""

@@ -24,7 +24,8 @@ from bot.state.feature_tables.repairs import causes, failures, is_agents, open_r
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import HOUR, IssueId
-from bot.work.status import Status, is_workable
+from bot.work.reasons import Status
+from bot.work.status import is_workable
 
 LISTED = 50
 """Rows of each kind of need."""

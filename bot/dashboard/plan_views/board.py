@@ -4,7 +4,7 @@ from itertools import starmap
 
 from bot.dashboard.page import Data
 from bot.dashboard.plan_views.contents import Contents, Part, Task
-from bot.work.status import Status
+from bot.work.reasons import Status
 
 CARDS, ENDED, LISTED = 20, 8, 100
 """The most cards of a column: usually, if it is done or dropped, and on a page filtered by its status."""

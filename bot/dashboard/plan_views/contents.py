@@ -13,7 +13,8 @@ from bot.state.feature_tables.claims import Stage, taken
 from bot.state.feature_tables.runs import failing
 from bot.vocabulary import IssueId
 from bot.work.plan import Progress, has_work, is_pull, progress
-from bot.work.status import STATUS_OF, Status, Why, is_dropped
+from bot.work.reasons import STATUS_OF, Status, Why
+from bot.work.status import is_dropped
 from bot.work.texts import reason_words
 
 _ADDRESS = re.compile(

@@ -4,7 +4,7 @@ from collections import Counter
 
 from bot.dashboard.page import Data
 from bot.dashboard.plan_views.contents import Contents
-from bot.work.status import Status
+from bot.work.reasons import Status
 
 OPEN = (Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW, Status.BLOCKED, Status.ON_HOLD)
 

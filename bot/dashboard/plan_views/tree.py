@@ -3,7 +3,7 @@
 from bot.dashboard.page import Data
 from bot.dashboard.plan_views.contents import Contents, Part, Task
 from bot.vocabulary import IssueId
-from bot.work.status import Status
+from bot.work.reasons import Status
 
 TOP, BELOW, LINES, LEVELS = 100, 20, 250, 5
 """At most: lines of the first level on a page, lines under one item, all lines, and levels."""

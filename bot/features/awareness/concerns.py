@@ -20,7 +20,8 @@ from bot.state.feature_tables.repairs import causes, failures, is_given_up, repa
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
 from bot.work.order import is_backlog
 from bot.work.plan import can_be_closed, progress
-from bot.work.status import Status, is_dropped
+from bot.work.reasons import Status
+from bot.work.status import is_dropped
 
 GRACE = 3 * DAY
 """A grace period that is longer than a weekend."""

@@ -43,8 +43,9 @@ from bot.state.feature_tables.repairs import is_own_branch
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation, TextId
-from bot.work.status import Reason as WorkReason
-from bot.work.status import Status, Why, Work, is_workable
+from bot.work.reasons import Reason as WorkReason
+from bot.work.reasons import Status, Why
+from bot.work.status import Work, is_workable
 
 FOR_AGENTS, FOR_PEOPLE, LONGEST = HOUR, Duration(7 * DAY), Duration(30 * DAY)
 """How long a claim lasts without a sign of life: the two defaults, and the maximum."""

@@ -21,7 +21,8 @@ from bot.state.repo_settings import notifies_when_free
 from bot.state.tables import FeatureTable, unless_newer
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId
-from bot.work.status import Status, Work
+from bot.work.reasons import Status
+from bot.work.status import Work
 
 TEXTS = Texts(__file__)
 WAITING = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=unless_newer)

@@ -13,7 +13,7 @@ from bot.state.places import MOST
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.order import sort_out
 from bot.work.plan import Progress, progress, scope
-from bot.work.status import TAKEN, Status
+from bot.work.reasons import TAKEN, Status
 
 Pieces = tuple[tuple[IssueId, ...], ...]
 """Pieces of work, each as the items that it stands for."""

@@ -8,7 +8,8 @@ from bot.state.feature_tables.plans import ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import work_step
 from bot.work.plan import Progress, is_pull, progress
-from bot.work.status import Status, Work
+from bot.work.reasons import Status
+from bot.work.status import Work
 
 PROGRESSED = "plan.progressed"
 

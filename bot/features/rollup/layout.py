@@ -22,7 +22,8 @@ from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.work.plan import can_be_closed, progress
-from bot.work.status import STATUS_OF, Status, Why, is_dropped
+from bot.work.reasons import STATUS_OF, Status, Why
+from bot.work.status import is_dropped
 from bot.work.texts import reason_words, reasons_words, status_words, taken_words
 
 ROWS = 10

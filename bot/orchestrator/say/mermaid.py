@@ -13,7 +13,7 @@ from bot.orchestrator.say.wording import TEXTS
 from bot.record.link import Link
 from bot.text.plain import shortened
 from bot.vocabulary import IssueId, Relation
-from bot.work.status import Status
+from bot.work.reasons import Status
 
 STEPS = 2
 NODES = 40

@@ -3,7 +3,8 @@
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.work.status import Status, for_readers
+from bot.work.reasons import Status
+from bot.work.status import for_readers
 from tests.features.native.test_native import CHORE, FLUENCE, later, says, settled
 from tests.replica.harness import ReplicaHarness, place
 

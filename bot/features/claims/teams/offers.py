@@ -22,7 +22,8 @@ from bot.state.model import State
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, RepoId
-from bot.work.status import TAKEN, Status, Why, for_readers, is_workable
+from bot.work.reasons import TAKEN, Status, Why
+from bot.work.status import for_readers, is_workable
 
 ALL_WORK = IssueId(RepoId(0), 0)
 

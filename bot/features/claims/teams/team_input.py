@@ -21,7 +21,8 @@ from bot.text.skills import digest
 from bot.vocabulary import IssueId, RepoId
 from bot.work.order import Ranked, open_items, sort_out
 from bot.work.plan import scope
-from bot.work.status import Status, Work, for_readers, is_workable
+from bot.work.reasons import Status
+from bot.work.status import Work, for_readers, is_workable
 
 
 @dataclass(frozen=True, slots=True)

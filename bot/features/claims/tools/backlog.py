@@ -31,7 +31,8 @@ from bot.vocabulary import IssueId, RepoId
 from bot.work.board import Board
 from bot.work.changes import touched
 from bot.work.order import Ranked, Ranker, Selection, Sorted
-from bot.work.status import TAKEN, Status, Work
+from bot.work.reasons import TAKEN, Status
+from bot.work.status import Work
 
 KEPT = 64
 """Boards that are kept up to date."""

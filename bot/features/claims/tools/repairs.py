@@ -17,7 +17,8 @@ from bot.state.feature_tables.repairs import (
     pull_to_repair,
 )
 from bot.vocabulary import IssueId
-from bot.work.status import Status, Work
+from bot.work.reasons import Status
+from bot.work.status import Work
 
 WORDS = {
     "checks-failed": "checks failed",

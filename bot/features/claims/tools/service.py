@@ -43,7 +43,7 @@ from bot.state.feature_tables.repairs import causes, flaws
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
-from bot.work.status import Status
+from bot.work.reasons import Status
 from bot.work.texts import reasons_words
 
 MOST_CLAIMS = 20

@@ -18,7 +18,8 @@ from bot.text.outline import Counts, Entry, EntryKind, outline
 from bot.text.plain import plain
 from bot.vocabulary import IssueId
 from bot.work.plan import end_of
-from bot.work.status import Status, is_dropped
+from bot.work.reasons import Status
+from bot.work.status import is_dropped
 
 LIMIT = 30_000
 """The most code points of a diff."""

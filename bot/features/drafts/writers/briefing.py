@@ -19,7 +19,8 @@ from bot.text.outline import Counts, Entry, EntryKind, outline
 from bot.text.plain import plain
 from bot.text.section import without_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
-from bot.work.status import Why, ending
+from bot.work.reasons import Why
+from bot.work.status import ending
 
 THEORY_LIMIT = FACT_LIMIT // 2
 """The most facts of the plan, so that the brief has space left for the work."""

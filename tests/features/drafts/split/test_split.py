@@ -19,7 +19,8 @@ from bot.record.policy import Policy
 from bot.state.feature_tables.approvals import SETTLING, approval_of
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
 from bot.work.plan import progress
-from bot.work.status import Status, for_readers
+from bot.work.reasons import Status
+from bot.work.status import for_readers
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, policy
 from tests.replica.virtual import Course

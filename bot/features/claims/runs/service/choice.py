@@ -20,7 +20,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.text.skills import label_digest
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.order import Selection
-from bot.work.status import Status
+from bot.work.reasons import Status
 
 ADVICE = {
     "unvouched": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",

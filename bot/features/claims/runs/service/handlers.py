@@ -41,7 +41,8 @@ from bot.state.feature_tables.claims import Holder, deciding_pull
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.visibility import may_know
 from bot.vocabulary import Index, IssueId
-from bot.work.status import Status, is_workable
+from bot.work.reasons import Status
+from bot.work.status import is_workable
 
 COST_STEPS = 20
 """A beat is logged when the cost has grown by this part of the allowance."""

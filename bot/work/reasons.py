@@ -1,0 +1,99 @@
+"""The seven statuses, and the reasons that lead to each. An item has the first status that one of its reasons gives."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.state.feature_tables.claims import Taken
+from bot.vocabulary import IssueId
+
+
+class Status(StrEnum):
+    DONE = "done"
+    DROPPED = "dropped"
+    ON_HOLD = "on hold"
+    BLOCKED = "blocked"
+    IN_REVIEW = "in review"
+    IN_PROGRESS = "in progress"
+    READY = "ready"
+
+
+TAKEN = (Status.IN_PROGRESS, Status.IN_REVIEW)
+
+
+class Why(StrEnum):
+    COMPLETED = "completed"
+    MERGED = "merged"
+    NOT_PLANNED = "not-planned"
+    UNMERGED = "unmerged"
+    REPLACED = "replaced"
+    """Closed as a duplicate."""
+    QUESTION = "question"
+    DROP_PROPOSED = "drop-proposed"
+    GIVEN_BACK = "given-back"
+    STOPPED = "stopped"
+    LABEL = "label"
+    DUPLICATE = "duplicate"
+    PARENT_DROPPED = "parent-dropped"
+    ARCHIVED = "archived"
+    WAITS = "waits"
+    WAITS_FOR_DROPPED = "waits-for-dropped"
+    OPEN_PULL = "open-pull"
+    SIDE_BRANCH = "side-branch"
+    """Merged into a branch that has not reached the default one."""
+    HAS_PULL = "has-pull"
+    TAKEN = "taken"
+    OPEN_PARTS = "open-parts"
+    MASTER = "master"
+    DIGEST = "digest"
+    UPSTREAM = "upstream"
+
+
+STATUS_OF = {
+    Why.COMPLETED: Status.DONE,
+    Why.MERGED: Status.DONE,
+    Why.NOT_PLANNED: Status.DROPPED,
+    Why.UNMERGED: Status.DROPPED,
+    Why.REPLACED: Status.DROPPED,
+    Why.QUESTION: Status.ON_HOLD,
+    Why.DROP_PROPOSED: Status.ON_HOLD,
+    Why.GIVEN_BACK: Status.ON_HOLD,
+    Why.STOPPED: Status.ON_HOLD,
+    Why.LABEL: Status.ON_HOLD,
+    Why.DUPLICATE: Status.ON_HOLD,
+    Why.PARENT_DROPPED: Status.ON_HOLD,
+    Why.ARCHIVED: Status.ON_HOLD,
+    Why.WAITS: Status.BLOCKED,
+    Why.WAITS_FOR_DROPPED: Status.BLOCKED,
+    Why.OPEN_PULL: Status.IN_REVIEW,
+    Why.SIDE_BRANCH: Status.IN_REVIEW,
+    Why.HAS_PULL: Status.IN_REVIEW,
+    Why.TAKEN: Status.IN_PROGRESS,
+    Why.OPEN_PARTS: Status.IN_PROGRESS,
+    Why.MASTER: Status.IN_PROGRESS,
+    Why.DIGEST: Status.IN_PROGRESS,
+    Why.UPSTREAM: Status.IN_PROGRESS,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Reason:
+    """``items``: the blockers, parts, pull request, parent or original in question. ``through``: the parent that has
+    the dependency, if it is inherited. ``taken``: who works on the item. ``label``: as the configuration spells it.
+    ``plan``: the issue whose entry states the dependency. ``asker``: whose question is open.
+    """
+
+    why: Why
+    items: tuple[IssueId, ...] = ()
+    through: IssueId | None = None
+    taken: Taken | None = None
+    label: str = ""
+    plan: IssueId | None = None
+    asker: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Standing:
+    """``reasons``: all that apply, those for ``status`` first. A ready item has none."""
+
+    status: Status
+    reasons: tuple[Reason, ...] = ()
