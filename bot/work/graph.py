@@ -87,11 +87,6 @@ class Graph:
             for link in self.state.links_of.get(item, ()) if item in self._entries else ():
                 near.pop(link.target if link.source == item else link.source, None)
 
-    @property
-    def consulted(self) -> Collection[IssueId]:
-        """The items that the answers so far depend on."""
-        return self._near.keys()
-
     @cached_property
     def masters(self) -> frozenset[IssueId]:
         return frozenset(one for one in masters(self.state) if self.sees(one.repo))

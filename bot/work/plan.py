@@ -1,14 +1,14 @@
 """The work of a plan: its pieces, how many are done, and all open items that must end before it can."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from bot.frozen import dataclass
 from bot.record.fact import PlanEntry
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached
 from bot.work.reasons import Status
-from bot.work.status import Work, is_done, is_dropped
+from bot.work.status import Work
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,30 +64,27 @@ def progress(plan: IssueId, work: Work) -> Progress:
 def _progress(plan: IssueId, work: Work) -> Progress:
     entries, pieces = work.entries(plan), list[Piece]()
     counted = {plan}
-
-    def add(named: Iterable[IssueId], entry: PlanEntry | None) -> None:
-        items = tuple(dict.fromkeys(map(work.original, named)))
-        # one pull request may do what several entries ask for
-        if not counted.issuperset(items) or (entry and all(is_pull(one, work) for one in items)):
-            pieces.append(Piece(items, end_of(items, work), entry))
-            counted.update(items)
-
     for entry in entries:
         if named := [one for one in entry.items if one in work.state.items]:
-            add(named, entry)
+            items = tuple(dict.fromkeys(map(work.original, named)))
+            # one pull request may do what several entries ask for
+            if not counted.issuperset(items) or all(is_pull(one, work) for one in items):
+                pieces.append(Piece(items, end_of(items, work), entry))
+                counted.update(items)
         elif entry.ticked is not None:
             pieces.append(Piece((), Status.DONE if entry.ticked else None, entry))
-    linked = sorted(one for one in work.work_of(plan) if one in work.state.items)
-    issues = {work.original(one) for one in linked if not is_pull(one, work)}
+    known = [*filter(None, map(work.state.items.get, sorted(work.work_of(plan))))]
+    linked = {one.id: work.original(one.id) for one in known}
+    pulls = {one.id for one in known if one.kind is ItemKind.PULL_REQUEST}
+    issues = {original for one, original in linked.items() if one not in pulls}
     cited = {one for entry in entries for one in entry.cites}
-    for item in linked:
-        solves = item in cited or not issues.isdisjoint(work.near(item).closes)
-        if not (solves and is_pull(item, work)):
-            add((item,), None)
-    twice = Counter(map(work.original, linked))
-    replaced = (
-        one for one in linked if work.original(one) != one and twice[work.original(one)] > 1
-    )
+    solving = {one for one in pulls if one in cited or not issues.isdisjoint(work.near(one).closes)}
+    for item, original in linked.items():
+        if original not in counted and item not in solving:
+            pieces.append(Piece((original,), work.end(original)))
+            counted.add(original)
+    twice = Counter(linked.values())
+    replaced = (one for one, original in linked.items() if original != one and twice[original] > 1)
     pieces += (Piece((one,), Status.DROPPED) for one in replaced)
     return Progress(tuple(pieces))
 
@@ -106,14 +103,14 @@ def contained(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
 
 def has_work(item: IssueId, work: Work) -> bool:
     """Whether ``item`` brings work of its own into a plan. A dropped item does not."""
-    return bool(work.work_of(item)) and not is_dropped(item, work.state)
+    return bool(work.work_of(item)) and work.end(item) is not Status.DROPPED
 
 
 def scope(plan: IssueId, work: Work) -> set[IssueId]:
     """The open items in the work of ``plan``, at any depth, and all items that they or the plan wait for."""
 
     def onward(item: IssueId) -> Iterator[IssueId]:
-        if item != plan and is_dropped(item, work.state):
+        if item != plan and work.end(item) is Status.DROPPED:
             return
         yield from progress(item, work).items if work.work_of(item) else ()
         yield from (one.item for one in work.blockers(item) if work.is_open(one.item))
@@ -133,10 +130,8 @@ def can_be_closed(plan: IssueId, work: Work) -> bool:
 
 def end_of(items: tuple[IssueId, ...], work: Work) -> Status | None:
     """How the piece of work ended that consists of ``items``; ``None`` while it is open."""
-    wanted = [one for one in items if not is_dropped(one, work.state)]
-    if not wanted:
-        return Status.DROPPED
-    return Status.DONE if all(is_done(one, work.state) for one in wanted) else None
+    ends = {*map(work.end, items)}
+    return None if None in ends else Status.DONE if Status.DONE in ends else Status.DROPPED
 
 
 def is_pull(item: IssueId, work: Work) -> bool:

@@ -86,6 +86,7 @@ class Work(Graph):
         self.today = (now or state.recorded_at) // DAY
         self._dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
         self._unmet: dict[IssueId, tuple[Dependency, ...]] = {}
+        self._ends: dict[IssueId, Status | None] = {}
         self._standings: dict[IssueId, Standing] = {}
         self._holds: dict[RepoId, Mapping[str, str]] = {}
 
@@ -94,6 +95,18 @@ class Work(Graph):
         """Also those that the viewer does not see. It reads all items."""
         is_open = ItemState.OPEN
         return [one for one in self.state.items.values() if one.state is is_open]
+
+    @property
+    def consulted(self) -> Collection[IssueId]:
+        """The items that the answers so far depend on."""
+        return self._near.keys() | self._ends
+
+    def end(self, item: IssueId) -> Status | None:
+        """Done or dropped, if ``item`` has an :func:`ending`. It reads no links, so it is faster than the status."""
+        if item not in self._ends:
+            why = ending(item, self.state)
+            self._ends[item] = STATUS_OF[why] if why else None
+        return self._ends[item]
 
     def is_open(self, item: IssueId) -> bool:
         known = self.state.items.get(item)
@@ -207,7 +220,7 @@ class Work(Graph):
 
     def original(self, item: IssueId) -> IssueId:
         """The original of an item that was closed as a duplicate; for any other item, the item itself."""
-        if not self.near(item).originals:
+        if self.end(item) is not Status.DROPPED:
             return item
         at, seen = item, {item}
         while (originals := self.near(at).originals) and is_dropped(at, self.state):

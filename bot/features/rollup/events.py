@@ -65,7 +65,10 @@ def _is_apart(plan: IssueId, work: Work) -> bool:
     """Whether each piece depends on its own repository alone. Then one count serves all readers."""
     if plan in ENTRIES.of(work.state):
         return False
-    nears = ((item.repo, work.near(item)) for item in work.consulted)
+    others = (
+        one for one in work.consulted if work.end(one) is Status.DROPPED or is_pull(one, work)
+    )
+    nears = ((item.repo, work.near(item)) for item in others)
     return all(one.repo == repo for repo, near in nears for one in (*near.originals, *near.closes))
 
 
