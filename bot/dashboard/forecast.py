@@ -5,7 +5,7 @@ that of the last change to its text, and people who begin with ecos link many ol
 """
 
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial
 from graphlib import CycleError, TopologicalSorter
@@ -26,10 +26,10 @@ from bot.dashboard.bootstrap import (
 from bot.dashboard.translation import Translations, message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
-from bot.vocabulary import DAY, Instant, IssueId, Language
+from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
 from bot.work.graph import reached
-from bot.work.plan import has_work, progress
-from bot.work.status import is_dropped
+from bot.work.plan import end_of, has_work, progress
+from bot.work.reasons import Status
 
 Waits = dict[IssueId, dict[IssueId, bool]]
 """For each item, the open ones that it waits for: true for a blocker, false for a part."""
@@ -91,9 +91,16 @@ class Past(NamedTuple):
 
 
 def forecast(
-    master: IssueId, audience: Audience, language: Language = Language.ENGLISH
+    master: IssueId,
+    audience: Audience,
+    language: Language = Language.ENGLISH,
+    *,
+    with_record: bool = True,
 ) -> Forecast:
-    """The forecast on the day of ``audience.now``, from the items that the audience may see."""
+    """The forecast on the day of ``audience.now``, from the items that the audience may see.
+
+    Its record takes most of the time: one more forecast for each week of the window.
+    """
     say = Translations(language).gettext
     if not audience.open(master):
         return Forecast(say(message("This plan is closed.")))
@@ -110,7 +117,10 @@ def forecast(
         return Forecast(say(message("No date yet: items wait for one another in a cycle.")))
     today = (audience.now or audience.state.recorded_at) // DAY
     counts = len(left), unticked, len(waits.keys() - left - {master})
-    result = _forecast(_history(zip(work), audience), today, counts, chain, language)
+    history = _history(zip(work), audience)
+    result = _forecast(history, today, counts, chain, language)
+    if with_record and result.p85:
+        result = _with_record(result, history, today, language)
     if not (below := work - direct):
         return result
     note = say(_DEEPER) % {"open": len(below & left), "closed": len(below - left)}
@@ -151,18 +161,23 @@ def past_forecasts(history: History, today: int) -> Iterator[Past]:
             yield Past(made, size, due, bisect_right(history.finished, due) >= done + size)
 
 
-def _history(pieces: Iterable[Sequence[IssueId]], audience: Audience) -> History:
+def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> History:
     """Each of ``pieces`` begins with its first item, and ends with its last."""
-    state = audience.state
+    state, work = audience.state, audience.work
     opened, finished, dropped, kept = lists = [list[int]() for _ in History._fields]
     for items in pieces:
-        opened.append(min(state.items[one].created_at for one in items) // DAY)
-        ended = max(state.since.get(one, state.items[one].updated_at) for one in items) // DAY
-        if all(is_dropped(one, state) for one in items):
-            dropped.append(ended)
+        began, ended, is_open = FOREVER, Instant(0), False
+        for one in items:
+            known = state.items[one]
+            began = min(began, known.created_at)
+            ended = max(ended, state.since.get(one, known.updated_at))
+            is_open |= known.state is ItemState.OPEN
+        opened.append(began // DAY)
+        if end_of(items, work) is Status.DROPPED:
+            dropped.append(ended // DAY)
             continue
-        if not any(map(audience.open, items)):
-            finished.append(ended)
+        if not is_open:
+            finished.append(ended // DAY)
         kept.append(opened[-1])
     return History(*(tuple(sorted(days)) for days in lists))
 
@@ -170,11 +185,12 @@ def _history(pieces: Iterable[Sequence[IssueId]], audience: Audience) -> History
 def _below(master: IssueId, audience: Audience, item: IssueId) -> set[IssueId]:
     """The work of ``item``, open or not. Other master issues may coordinate each other."""
     work = audience.work
-    found = progress(item, work).items if item == master or has_work(item, work) else set()
+    if item != master and not has_work(item, work):
+        return set()
     peers = (
         work.masters - work.parts(item).keys() if item != master and item in work.masters else ()
     )
-    return found.difference(peers)
+    return progress(item, work).items.difference(peers)
 
 
 def _waits(left: set[IssueId], audience: Audience) -> Waits:
@@ -214,12 +230,16 @@ def _forecast(
         return Forecast(reason, details=details)
     p50, p85 = (Instant((today + days) * DAY) for days in estimate)
     dates = {"early": day(p50), "late": day(p85)}
-    summary = say(_LIKELY) % dates
-    past = list(past_forecasts(history, today))
+    return Forecast(say(_LIKELY) % dates, p50, p85, details=(say(_CHANCES) % dates, *details))
+
+
+@lru_cache(maxsize=1024)
+def _with_record(made: Forecast, history: History, today: int, language: Language) -> Forecast:
+    say, past = Translations(language).gettext, list(past_forecasts(history, today))
     held = sum(one.held for one in past)
     enough = _apart(past) >= LEAST_PERIODS
     record = say(_RECORD) % {"held": held, "past": len(past)} if enough else say(_NO_RECORD)
-    return Forecast(summary, p50, p85, record, (say(_CHANCES) % dates, *details), len(past), held)
+    return replace(made, record=record, past=len(past), held=held)
 
 
 _LIKELY = message("Likely done by %(late)s.")

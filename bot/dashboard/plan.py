@@ -10,13 +10,13 @@ from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.ranking import silenced_in
 from bot.features.checks.findings import findings
 from bot.features.checks.verdict import report
-from bot.features.rollup.data import picture
+from bot.features.rollup.data import PlanSummary
 from bot.state.feature_tables.claims import taken
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.plan import contained
-from bot.work.reasons import Why
+from bot.work.reasons import Status, Why
 from bot.work.status import ending
 from bot.work.texts import as_data
 
@@ -34,14 +34,20 @@ class Plan:
     def __init__(self, master: IssueId, viewer: Viewer, language: Language | None = None) -> None:
         self.master, self.viewer, self.audience = master, viewer, viewer.audience
         self.language = language or self.audience.state.policy.language
-        self.picture = shown = picture(master, viewer.audience)
+        self.picture = shown = PlanSummary(master, viewer.audience)
         self._since = {wait.item: wait.since for wait in shown.waits}
-        ended = (chain(*pieces) for pieces in (shown.done, shown.dropped))
-        lists = self._since, shown.in_progress, shown.on_hold, shown.ready, *ended
-        self.status = {one: STATUSES[nth] for nth, items in enumerate(lists) for one in items}
+        lists = self._since, shown.in_progress, shown.on_hold, shown.ready
+        self._open = {one: STATUSES[nth] for nth, items in enumerate(lists) for one in items}
         self.blockers = {wait.item: wait.blockers for wait in shown.waits}
         name = self.audience.state.repositories[master.repo].snapshot.name
         self.path = f"/masters/{name}/{master.number}"
+
+    @cached_property
+    def status(self) -> dict[IssueId, str]:
+        ends = Status.DONE, Status.DROPPED
+        return self._open | {
+            one: end.value for end in ends for one in chain(*self.picture.ended(end))
+        }
 
     @cached_property
     def contained(self) -> dict[IssueId, IssueId]:
@@ -56,8 +62,8 @@ class Plan:
             return [one for one in self.picture.open if one not in self.contained]
         return [one for one, its in self.status.items() if its == status]
 
-    def summary(self) -> Data:
-        shown, expected = self.picture, self.forecast
+    def summary(self, expected: Forecast | None = None) -> Data:
+        shown, expected = self.picture, expected or self.forecast
         weeks = trend(self.master, self.audience)
         dates = {"p50": iso(expected.p50), "p85": iso(expected.p85), "details": [*expected.details]}
         return {
@@ -73,7 +79,7 @@ class Plan:
         """It names the first blockers, and all that are ``drawn``."""
         state, blockers = self.audience.state, self.blockers.get(item, ())
         held = taken(item, state) if self.audience.open(item) else None
-        status = self.status.get(item, INDIRECT)
+        status = self._open.get(item) or self.status.get(item, INDIRECT)
         return {
             "item": self.viewer.item(item),
             "status": "not planned" if ending(item, state) is Why.NOT_PLANNED else status,

@@ -12,7 +12,7 @@ from pathlib import Path
 from immutables import Map
 
 from bot.feature_list import register_features
-from bot.features.rollup.data import picture
+from bot.features.rollup.data import PlanSummary
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import from_snapshot
@@ -45,7 +45,7 @@ def _around(master: IssueId, state: State) -> State:
     view = counting_unknown(state) if scanned(state) else state.branch()
     TRACKED.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
-    picture(master, audience)
+    PlanSummary(master, audience)
     read = {master, *audience.work.consulted}
     return only(
         state, read.union(other_end(link, one) for one in read for link in state.links_at(one))

@@ -61,7 +61,7 @@ def test_lists_and_history_evict_no_overview(
     monkeypatch.setattr(cache, "KEPT", 1)
     visitor = Visitor(harness)
     before = visitor.json("/")
-    monkeypatch.setattr(home, "_overview", lambda _: {})
+    monkeypatch.setattr(home, "_overview", lambda *_, **__: {})
     for rest in ("/work?page=2", "?at=2001-01-01"):
         visitor.json(PAGE + rest)
     assert visitor.json("/") == before
@@ -125,9 +125,9 @@ def test_the_first_visitor_finds_the_work_done(
 ) -> None:
     anna = Visitor(large, "anna")
     large.run(warming.Warming(SETTINGS, anna.dashboard.parts).look())
-    monkeypatch.setattr(home, "_overview", None)
+    monkeypatch.setattr(home, "_overview", pytest.fail)
     monkeypatch.setattr(Titles, "_read", None)
-    assert not is_closed(anna)
+    assert PAGE in anna.html("/")
     assert anna.json("/search?q=chore")["rows"]
 
 

@@ -15,9 +15,11 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
+from tests.dashboard.visitor import Visitor
 from tests.features.awareness.team import Team
+from tests.features.claims.harness import AgentHarness
 from tests.features.rollup.test_rollup import PLAN, Scene
-from tests.replica.harness import ECOSYSTEM, ReplicaHarness, place, seeded_store
+from tests.replica.harness import ECOSYSTEM, place, seeded_store
 
 TODAY = 20_000
 """2024-10-04."""
@@ -136,7 +138,7 @@ def with_past(*dates: str) -> str:
 def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
     opened = "opened: 2026-01-05T09:00:00Z"
     closed = [f"{opened}, closed: 2026-02-{day:02}T09:00:00Z" for day in (3, 4, 11, 18, 25)]
-    harness = ReplicaHarness(store=seeded_store(with_past(opened, opened, *closed)))
+    harness = AgentHarness(store=seeded_store(with_past(opened, opened, *closed)))
     harness.say("anna", "FLUENCE#3", "This changes it long after it was closed.")
     harness.flow()
     harness.act(acts.CloseIssue("anna", place("FLUENCE#1").repo, 1, completed=False))
@@ -151,6 +153,8 @@ def test_a_fresh_installation_forecasts_from_what_it_imported() -> None:
         "Tasks without an issue: 1.",
         "In the last 4 weeks: 5 finished, 0 added.",
     )
+    assert forecast(master, audience, with_record=False) == replace(said, record="") != said
+    assert Visitor(harness, "anna").json("/")["masters"][0]["forecast"]["record"] == said.record
     weeks = [(week.done, week.total) for week in trend(master, audience, 5)]
     assert weeks == [(0, 8), (2, 8), (3, 8), (4, 8), (5, 7)]
     outsider = replace(audience, state=seen_by(harness.state, {master.repo}))

@@ -5,7 +5,7 @@ from typing import Any
 
 from bot.features.awareness.ranking import brief, sentence, signals
 from bot.features.claims.texts import why
-from bot.features.rollup.data import picture
+from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.record.link import Link
@@ -80,7 +80,7 @@ class Report:
 
     def roll_up(self, item: IssueId) -> Data:
         """The plan ``item`` with its work. An entry of a checklist has only a title."""
-        shown = picture(item, self._audience)
+        shown = PlanSummary(item, self._audience)
         ticked, unticked = shown.task_words(self._audience)
         work = {
             "waiting": [self._waiting(one.item) for one in shown.waits],
@@ -88,8 +88,8 @@ class Report:
             "on_hold": [*map(self._item, shown.on_hold)],
             "ready": [*map(self._item, shown.ready)],
             "tasks": [{"title": one} for one in unticked],
-            "done": [*self._ended(shown.done), *({"title": one} for one in ticked)],
-            "dropped": self._ended(shown.dropped),
+            "done": [*self._ended(shown.ended(Status.DONE)), *({"title": one} for one in ticked)],
+            "dropped": self._ended(shown.ended(Status.DROPPED)),
         }
         return self._plan(item) | {"work": work, "indirect": shown.indirect}
 
@@ -122,7 +122,7 @@ class Report:
         }
 
     def _plan(self, item: IssueId) -> Data:
-        return self._item(item) | picture(item, self._audience).counts()
+        return self._item(item) | PlanSummary(item, self._audience).counts()
 
     def _ranked(self, one: Ranked) -> Data:
         active = day(self._state.items[one.item].updated_at)

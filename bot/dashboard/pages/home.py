@@ -3,9 +3,11 @@
 import heapq
 from collections.abc import Iterable, Sequence
 from enum import StrEnum
+from functools import partial
 
 from bot.dashboard.actions import question
 from bot.dashboard.cache import Cache
+from bot.dashboard.forecast import forecast
 from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
 from bot.dashboard.pages.agents import claim_row
 from bot.dashboard.pages.runs import paused, run_rows, running
@@ -48,7 +50,8 @@ class Risk(StrEnum):
 
 async def overview(viewer: Viewer, request: Request) -> Data:
     parts = request.parts
-    data = await parts.kept(Cache).get("overview", viewer, _overview)
+    compute = partial(_overview, twin=request.twin)
+    data = await parts.kept(Cache).get(("overview", request.twin), viewer, compute)
     return await with_actions(data, viewer, parts) | {
         "running": await running(viewer, parts),
         "paused": await paused(viewer, parts),
@@ -103,19 +106,21 @@ def _is_stopped(item: IssueId, state: State) -> bool:
     return stopped and is_workable(item, state) and not _is_run(item, state)
 
 
-def _overview(viewer: Viewer) -> Data:
-    audience, found = viewer.audience, signals(viewer.audience, viewer.habits)
-    state = audience.state
+def _overview(viewer: Viewer, *, twin: bool) -> Data:
+    """The plans come first: the cache can pause the work at each of their titles, but not within the signals."""
+    audience, state = viewer.audience, viewer.audience.state
     known = filter(audience.state_of, dict.fromkeys(masters_in_order(state)))
-    plans = [Plan(one, viewer) for one in known]
+    plans = {plan: _summary(plan, twin=twin) for plan in (Plan(one, viewer) for one in known)}
+    found = signals(audience, viewer.habits)
     others = brief([one for one in found if one.rule not in NEEDS])
     planned = {item for plan in plans if audience.open(plan.master) for item in plan.picture.open}
     threads = {one.item for one in OPEN.of(state).values() if one.item in state.items}
     pulls = (one.id for one in audience.work.all_open if one.is_open_pull)
     rows = [
-        _plan(one, found)
+        summary
+        | {"risk": (risk := _risk(one, summary, found)) and risk.value}
         | {"drafts": len([*drafts(one.master, viewer)]) if one.master in threads else 0}
-        for one in plans
+        for one, summary in plans.items()
     ]
     return {
         "attention": [signal_row(one.signal, viewer, one.more) for one in brief(found)],
@@ -191,13 +196,14 @@ def _review(step: Step, viewer: Viewer) -> Data:
     }
 
 
-def _plan(plan: Plan, found: Sequence[Signal]) -> Data:
-    summary = plan.summary()
-    risk = _risk(plan, summary, found) if plan.audience.open(plan.master) else None
-    return summary | {"risk": risk and risk.value}
+def _summary(plan: Plan, *, twin: bool) -> Data:
+    """Only the JSON twin has the records of the forecasts."""
+    return plan.summary(forecast(plan.master, plan.audience, plan.language, with_record=twin))
 
 
 def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
+    if not plan.audience.open(plan.master):
+        return None
     shown, then = plan.picture, summary["trend"][-1 - QUIET_WEEKS]
     moving = (one for one in shown.in_progress if not plan.audience.work.open_work(one))
     if (shown.waits or shown.on_hold) and not shown.ready and not any(moving):

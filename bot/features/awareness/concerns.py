@@ -1,6 +1,6 @@
 """The awareness rules. docs/plans.md#see-what-needs-a-person gives their conditions."""
 
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from functools import cache
 from itertools import pairwise
@@ -10,14 +10,14 @@ from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
 from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.record.link import Link
-from bot.record.snapshots import USUAL_PRIORITY
+from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
 from bot.state.cycles import components, cycle_through
 from bot.state.feature_tables.approvals import awaits_approval
 from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Account
 from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, closers, marked
 from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.repairs import causes, failures, is_given_up, repair_of
-from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation
+from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
 from bot.work.order import is_backlog
 from bot.work.plan import can_be_closed, progress
 from bot.work.reasons import Status
@@ -188,28 +188,30 @@ def scope(master: IssueId, work: OpenWork) -> Signal | None:
             joined[one] = min(joined[one], work.state.links[link].since)
     added = sorted((at, one) for one, at in joined.items() if at > start)
     before = len(joined) - len(added)
+    enough, growth, since = max(SCOPE_ITEMS, before * SCOPE_SHARE), 0, None
+    if len(added) < enough or not before:
+        return None
     ends = (max(work.since(one), at) for one, at in joined.items() if not work.audience.open(one))
     closed = [at for at in ends if at > start]
-    enough, growth, since = max(SCOPE_ITEMS, before * SCOPE_SHARE), 0, None
     for at, change in sorted([(at, 1) for at, _ in added] + [(at, -1) for at in closed]):
         growth += change
         since = (since or at) if growth >= enough else None
-    if since is None or not before:
+    if since is None:
         return None
     newest = tuple(one for _, one in reversed(added))
     return Signal(Concern.SCOPE, master, since, newest, (len(added), len(closed)), growth)
 
 
 def orphans(
-    items: Iterable[IssueId], planned: Collection[IssueId], work: OpenWork
+    items: Iterable[ItemSnapshot], planned: set[IssueId], work: OpenWork
 ) -> Iterator[Signal]:
-    known = work.state.items
-    issues = [one for one in items if known[one].kind is ItemKind.ISSUE and one not in work.masters]
-    total = Counter(one.repo for one in issues)
-    placed = Counter(one.repo for one in issues if one in planned)
-    for item in issues:
-        figures = placed[item.repo], total[item.repo]
-        usual = 4 * figures[0] >= 3 * figures[1]
-        if usual and item not in planned and not work.around(item).parents:
-            since, weight = Instant(work.since(item) + WEEK), 1 + len(work.around(item).parts)
-            yield Signal(Concern.ORPHAN, item, since, (), figures, weight)
+    issues, issue = defaultdict[RepoId, set[IssueId]](set), ItemKind.ISSUE
+    for one in items:
+        if one.kind is issue:
+            issues[one.id.repo].add(one.id)
+    for own in (found - work.masters for found in issues.values()):
+        figures = len(own & planned), len(own)
+        for item in own - planned if 4 * figures[0] >= 3 * figures[1] else ():
+            if not work.around(item).parents:
+                since, weight = Instant(work.since(item) + WEEK), 1 + len(work.around(item).parts)
+                yield Signal(Concern.ORPHAN, item, since, (), figures, weight)

@@ -44,15 +44,17 @@ _IDLE = {
 def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
     """All signals that are not silenced, most urgent first. Reads every item: call it off the event loop."""
     work = OpenWork(audience, habits)
-    items = {one.id for one in audience.work.all_open if one.id.repo in work.seen}
+    opened = [one for one in audience.work.all_open if one.id.repo in work.seen]
+    items = {one.id for one in opened}
     planned = work.under(work.masters & items)
     linked = {one for one in items if one in audience.state.links_of}
     parents = {one for item in linked for one in work.around(item).parents}
     tables = (table.of(audience.state) for table in (*HOLDS, AGENT_RUNS))
     held = {item for table in tables for item in table if item in items}
     found = _found(linked | held, planned, parents, work)
-    unapproved = (concerns.unapproved(item, work) for item in items - linked - held)
-    return _ranked((*found, *unapproved, *concerns.orphans(items, planned, work)), work)
+    others = items - linked - held if audience.state.policy.agent_rules.approve_filed else ()
+    unapproved = (concerns.unapproved(item, work) for item in others)
+    return _ranked((*found, *unapproved, *concerns.orphans(opened, planned, work)), work)
 
 
 def signals_of(master: IssueId, audience: Audience, habits: Habits | None = None) -> list[Signal]:

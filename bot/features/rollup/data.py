@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, other_end
@@ -12,7 +12,7 @@ from bot.state.feature_tables.runs import failing, home
 from bot.state.places import MOST
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.order import sort_out
-from bot.work.plan import Progress, progress, scope
+from bot.work.plan import progress, scope
 from bot.work.reasons import TAKEN, Status
 
 Pieces = tuple[tuple[IssueId, ...], ...]
@@ -28,36 +28,27 @@ class Wait:
     since: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class RollupData:
-    """``done`` and ``dropped``: the newest first. ``waits``: the longest first. ``ready``: the best first.
+class PlanSummary:
+    """The progress of a plan, and its open items. ``waits``: the longest first. ``ready``: the best first.
 
-    ``in_progress`` includes what is in review. ``awaited``: how many items wait for each one. ``mentions``: items
-    of unconfirmed links. ``failing``: linked pull requests, and default branches (number 0), with the workflows that
-    fail there. ``crowded``: how many relations there are where GitHub allows fewer.
+    ``in_progress`` includes what is in review. ``awaited``: how many items wait for each one.
     """
 
-    item: IssueId
-    progress: Progress
-    done: Pieces
-    dropped: Pieces
-    waits: tuple[Wait, ...]
-    in_progress: tuple[IssueId, ...]
-    on_hold: tuple[IssueId, ...]
-    ready: tuple[IssueId, ...]
-    awaited: Counter[IssueId]
-    related: dict[IssueId, Link]
-    mentions: tuple[IssueId, ...]
-    failing: Mapping[IssueId, tuple[RunSnapshot, ...]]
-    crowded: Mapping[Relation, int]
+    def __init__(self, item: IssueId, audience: Audience) -> None:
+        self.item, self._audience, work = item, audience, audience.work
+        self.progress = progress(item, work)
+        by_status = sort_out(scope(item, work), work)
+        waits = [_wait(one, audience) for one in by_status.having(Status.BLOCKED)]
+        self.waits = tuple(sorted(waits, key=lambda wait: (wait.since, wait.item)))
+        self.in_progress = tuple(sorted(by_status.having(*TAKEN)))
+        self.on_hold = tuple(sorted(by_status.having(Status.ON_HOLD)))
+        self.ready = tuple(one.item for one in by_status.ready)
+        direct = Counter(blocker for wait in waits for blocker in wait.blockers)
+        self.awaited = direct | Counter({one.item: one.frees for one in by_status.ready})
 
     @property
     def open(self) -> tuple[IssueId, ...]:
         return *(one.item for one in self.waits), *self.in_progress, *self.on_hold, *self.ready
-
-    @property
-    def empty(self) -> bool:
-        return not (self.progress.pieces or self.open or self.related or self.mentions)
 
     @property
     def indirect(self) -> bool:
@@ -74,7 +65,7 @@ class RollupData:
             "ready": len(self.ready),
             "on_hold": len(self.on_hold),
             "tasks": sum(not one.ticked for one in self.progress.tasks),
-            "dropped": len(self.dropped),
+            "dropped": self.progress.dropped,
         }
 
     def task_words(self, audience: Audience) -> tuple[list[str], list[str]]:
@@ -84,44 +75,37 @@ class RollupData:
         ticked = [words for one, words in pairs if one.ticked]
         return ticked, [words for one, words in pairs if not one.ticked]
 
-
-def picture(item: IssueId, audience: Audience) -> RollupData:
-    work, links = audience.work, audience.shown(item)
-    near = {other_end(link, item): link for link in reversed(links)}
-    mentions = {other_end(link, item) for link in audience.shown(item, confirmed=False)}
-    found, left = progress(item, work), scope(item, work)
-    by_status, counted = sort_out(left, work), found.items
-    waits = [_wait(one, audience) for one in by_status.having(Status.BLOCKED)]
-    direct = Counter(blocker for wait in waits for blocker in wait.blockers)
-    return RollupData(
-        item,
-        found,
-        done=_ended(found, Status.DONE, audience),
-        dropped=_ended(found, Status.DROPPED, audience),
-        waits=tuple(sorted(waits, key=lambda wait: (wait.since, wait.item))),
-        in_progress=tuple(sorted(by_status.having(*TAKEN))),
-        on_hold=tuple(sorted(by_status.having(Status.ON_HOLD))),
-        ready=tuple(one.item for one in by_status.ready),
-        awaited=Counter(direct | Counter({one.item: one.frees for one in by_status.ready})),
-        related={one: link for one, link in near.items() if one not in counted and one not in left},
-        mentions=tuple(sorted(mentions - near.keys())),
-        failing=_failing(counted & near.keys(), near, audience),
-        crowded={
-            relation: count
-            for relation, count in _native(item, links).items()
-            if count > MOST[relation]
-        },
-    )
+    def ended(self, end: Status) -> Pieces:
+        """The pieces that ended as ``end``, the newest first, each with only its items that have this status."""
+        work, since = self._audience.work, self._audience.since
+        pieces = (
+            tuple(item for item in one.items if work.end(item) is end)
+            for one in self.progress.ended(end)
+            if one.items
+        )
+        return tuple(sorted(pieces, key=lambda items: (-max(map(since, items)), items)))
 
 
-def _ended(found: Progress, end: Status, audience: Audience) -> Pieces:
-    """The pieces that ended as ``end``, each with only its items that have this status."""
-    pieces = (
-        tuple(item for item in one.items if audience.work.status(item) is end)
-        for one in found.ended(end)
-        if one.items
-    )
-    return tuple(sorted(pieces, key=lambda items: (-max(map(audience.since, items)), items)))
+class RollupData(PlanSummary):
+    """``mentions``: items of unconfirmed links. ``crowded``: how many relations there are where GitHub allows fewer.
+
+    ``failing``: linked pull requests, and default branches (number 0), with the workflows that fail there.
+    """
+
+    def __init__(self, item: IssueId, audience: Audience) -> None:
+        super().__init__(item, audience)
+        links, counted = audience.shown(item), self.progress.items
+        near = {other_end(link, item): link for link in reversed(links)}
+        mentions = {other_end(link, item) for link in audience.shown(item, confirmed=False)}
+        listed, native = counted.union(self.open), _native(item, links)
+        self.related = {one: link for one, link in near.items() if one not in listed}
+        self.mentions = tuple(sorted(mentions - near.keys()))
+        self.failing = _failing(counted & near.keys(), near, audience)
+        self.crowded = {one: count for one, count in native.items() if count > MOST[one]}
+
+    @property
+    def empty(self) -> bool:
+        return not (self.progress.pieces or self.open or self.related or self.mentions)
 
 
 def _native(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:

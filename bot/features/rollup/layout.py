@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import chain, islice
 
-from bot.features.rollup.data import RollupData, Wait, picture
+from bot.features.rollup.data import RollupData, Wait
 from bot.features.rollup.texts import TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
@@ -52,12 +52,12 @@ def roll_up(
 
     ``proposal`` replaces its last line.
     """
-    shown = picture(item, audience)
+    shown = RollupData(item, audience)
     if shown.empty:
         return proposal
     say = TEXTS[audience.language]
     ticked, unticked = shown.task_words(audience)
-    done, dropped = shown.progress.done, len(shown.dropped)
+    done, dropped = shown.progress.done, shown.progress.dropped
     parts = (
         _head(shown, audience, say, changed or audience.now or audience.state.recorded_at),
         _own_status(item, audience, say),
@@ -210,14 +210,14 @@ def _ready(shown: RollupData, audience: Audience, say: Macros) -> str:
 
 
 def _done(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
-    for items in shown.done:
+    for items in shown.ended(Status.DONE):
         last = max(items, key=audience.since)
         merged, at = audience.state_of(last) is ItemState.MERGED, audience.since(last)
         yield f"- {_piece(items, audience, say)} · {say.ended(merged=merged, at=day(at) if at else '')}"
 
 
 def _dropped(shown: RollupData, audience: Audience) -> Iterator[str]:
-    for items in shown.dropped:
+    for items in shown.ended(Status.DROPPED):
         reasons = audience.work.standing(items[0]).reasons
         why = reasons_words(reasons, audience.name, audience.language)
         yield f"- {_piece(items, audience, TEXTS[audience.language])} · {why}"
