@@ -95,7 +95,7 @@ class Filters:
         words = dict.fromkeys(searchable(self.q).split())
         return [Term(one, items_named(one, state), _named(one, state)) for one in words]
 
-    def candidates(self, work: Work) -> list[ItemSnapshot]:
+    def candidates(self, work: Work) -> Iterable[ItemSnapshot]:
         """All items that may pass. It is much faster than to test each; it does not look at ``q``."""
         state = work.state
         items: Iterable[ItemSnapshot] = state.items.values()
@@ -108,7 +108,7 @@ class Filters:
         if self.repository:
             repos = self.repositories(state)
             items = (one for one in items if one.id.repo in repos)
-        return [*(may_have(Status(self.status), items, work) if self.status else items)]
+        return may_have(Status(self.status), items, work) if self.status else items
 
     def passes(self, audience: Audience) -> Callable[[IssueId], bool]:
         """The test for an item. An item that the audience does not know fails, unless there is no filter."""

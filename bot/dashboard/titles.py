@@ -3,7 +3,7 @@
 import threading
 from collections.abc import Iterable, Sequence
 
-from bot.dashboard.filters import searchable
+from bot.dashboard.filters import Term, searchable
 from bot.dashboard.page import Parts
 from bot.record.snapshots import ItemSnapshot
 from bot.vocabulary import TextId
@@ -28,14 +28,20 @@ class Titles:
             if self._plain.pop(one, None) is not None:
                 self._searchable[one] = ""
 
-    def searchable(self, items: Sequence[ItemSnapshot]) -> list[str]:
-        """One for each item. Call it in a thread."""
+    def having(self, term: Term, items: Iterable[ItemSnapshot]) -> list[ItemSnapshot]:
+        """The ``items`` that ``term`` finds, in any order. Call it in a thread."""
+        word, names, repos, title_of = term.word, term.names, term.repos, self._searchable.get
+        found, unread = list[ItemSnapshot](), list[ItemSnapshot]()
+        for one in items:
+            if (title := title_of(one.title)) is None:
+                unread.append(one)
+            elif word in title or (names and one.id in names) or (repos and one.id.repo in repos):
+                found.append(one)
+        if not unread:
+            return found
         with self._lock:
-            try:
-                return [self._searchable[one.title] for one in items]
-            except KeyError:
-                self._read(items)
-                return [self._searchable[one.title] for one in items]
+            self._read(unread)
+        return found + self.having(term, unread)
 
     def _read(self, items: Sequence[ItemSnapshot]) -> None:
         current = self._parts.state.items

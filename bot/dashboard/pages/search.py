@@ -1,23 +1,20 @@
 """Finds items in all repositories: those named by their number first, then the open ones, the last changed first."""
 
 import heapq
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 from itertools import islice
 from urllib.parse import urlencode
 
 from bot.dashboard.cache import Cache
-from bot.dashboard.filters import Filters, Term
+from bot.dashboard.filters import Filters
 from bot.dashboard.page import Data, Page, Request, Viewer, iso
 from bot.dashboard.paging import ROWS, number
 from bot.dashboard.titles import Titles
 from bot.dashboard.translation import message
-from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.claims import taken
 from bot.vocabulary import IssueId, ItemKind, ItemState
-
-_Titled = Iterable[tuple[ItemSnapshot, str]]
 
 
 async def search(viewer: Viewer, request: Request) -> Data:
@@ -46,13 +43,11 @@ def _results(filters: Filters, page: int, titles: Titles, viewer: Viewer) -> Dat
 def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[IssueId]:
     """The items with all words of the search, in order. Most that fail another filter are left out."""
     state, named = viewer.audience.state, set[IssueId]()
-    items = filters.candidates(viewer.audience.work)
-    if terms := filters.terms(state):
-        pairs: _Titled = zip(items, titles.searchable(items), strict=True)
-        for term in terms:
-            named |= term.names
-            pairs = _having(pairs, term)
-        items = [one for one, _ in pairs]
+    found = filters.candidates(viewer.audience.work)
+    for term in sorted(filters.terms(state), key=lambda one: not one.names):  # numbers find few
+        named |= term.names
+        found = titles.having(term, found)
+    items = [*found]
     first = [one for one in items if one.id in named] if named else []
     for group in (first, items):
         for is_open in (True, False):
@@ -64,17 +59,6 @@ def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[Is
             heapq.heapify(heap)  # sorting would hold the event loop, even in a thread
             ordered = (heapq.heappop(heap)[-1] for _ in range(len(heap)))
             yield from (one for one in ordered if group is first or one not in named)
-
-
-def _having(pairs: _Titled, term: Term) -> _Titled:
-    word, names, repos = term.word, term.names, term.repos
-    return (
-        pair
-        for pair in pairs
-        if word in pair[1]
-        or (names and pair[0].id in names)
-        or (repos and pair[0].id.repo in repos)
-    )
 
 
 def _row(item: IssueId, viewer: Viewer) -> Data:
