@@ -9,12 +9,12 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from functools import partial
-from time import thread_time
+from time import monotonic, thread_time
 
 import structlog
 
 from bot.dashboard.page import Data, Parts, Viewer
-from bot.dashboard.threads import Jobs, in_thread
+from bot.dashboard.threads import Jobs, Priority, in_thread
 from bot.dashboard.titles import Titles
 from bot.features.awareness.open_work import Habits, habits
 from bot.orchestrator.runtime.recovery import recorded_at
@@ -29,6 +29,8 @@ REST, LEAST_REST = 3, 1_500
 """A result is not renewed before ``REST`` times the CPU time that it took, nor before ``LEAST_REST`` milliseconds."""
 RENEWAL = 2_500
 """Milliseconds allowed for a renewal. After a change, a result is used for this long plus its ``rest``."""
+PAUSES = 1.5
+"""Seconds after its start in which a job that nobody waits for gives way to others."""
 KEPT = 256
 """Results of each kind."""
 
@@ -60,7 +62,8 @@ class Cache:
     def __init__(self, parts: Parts) -> None:
         self._parts, self._titles = parts, parts.kept(Titles)
         self._slots: defaultdict[str, dict[Hashable, _Slot]] = defaultdict(dict)
-        self._jobs, self._turn = Jobs[_Result](at_once=2), asyncio.Lock()
+        self._priority = parts.kept(Priority)
+        self._jobs, self._turn = Jobs[_Result](2, self._priority), asyncio.Lock()
         self._oldest = Index(0)
         self._habits: tuple[Instant, Habits] | None = None
         self.renewals = 0
@@ -112,8 +115,10 @@ class Cache:
 
     async def _compute(self, slot: _Slot, viewer: Viewer, compute: Compute) -> _Result:
         texts: dict[TextId, str | None] = {}
+        until = monotonic() + PAUSES
 
         def words(text: TextId) -> str | None:
+            self._priority.give_way(slot, until)
             if text not in texts:
                 texts[text] = self._titles.known(text) or viewer.audience.words(text)
             return texts[text]
@@ -145,7 +150,7 @@ class Cache:
             if due is None:
                 return
             try:
-                await self._jobs.run(slot, partial(self._compute, slot, *due))
+                await self._jobs.run(slot, partial(self._compute, slot, *due), ahead=True)
             except Exception:
                 slot.result = None  # the next request shows the error
                 log.exception("a page could not be renewed")

@@ -3,7 +3,10 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Hashable
 from concurrent.futures import ThreadPoolExecutor
+from time import monotonic, sleep
 from typing import Generic, TypeVar, TypeVarTuple
+
+from bot.dashboard.page import Parts
 
 Result = TypeVar("Result")
 Arguments = TypeVarTuple("Arguments")
@@ -14,23 +17,44 @@ async def in_thread(work: Callable[[*Arguments], Result], *arguments: *Arguments
     return await asyncio.get_running_loop().run_in_executor(_POOL, work, *arguments)
 
 
+class Priority:
+    """Python's threads share one core. So a job that nobody waits for pauses while somebody waits for another."""
+
+    def __init__(self, _: Parts) -> None:
+        self.awaited: list[Hashable] = []
+
+    def give_way(self, key: Hashable, until: float) -> None:
+        """Call it now and then in the thread of the job ``key``. It pauses at most ``until`` that monotonic time."""
+        while self.awaited and key not in self.awaited and monotonic() < until:
+            sleep(0.01)
+
+
 class Jobs(Generic[Result]):
     """Callers with the same key share a job. Once begun, it runs and counts until it ends, even if they all leave."""
 
-    def __init__(self, at_once: int) -> None:
-        self._at_once = at_once
+    def __init__(self, at_once: int, priority: Priority) -> None:
+        self._at_once, self._priority = at_once, priority
         self._running: dict[Hashable, asyncio.Task[Result]] = {}
 
     @property
     def busy(self) -> bool:
         return bool(self._running)
 
-    async def run(self, key: Hashable, job: Callable[[], Awaitable[Result]]) -> Result:
+    async def run(
+        self, key: Hashable, job: Callable[[], Awaitable[Result]], *, ahead: bool = False
+    ) -> Result:
+        """``ahead``: no visitor waits for the result."""
         while key not in self._running and len(self._running) >= self._at_once:
             await asyncio.wait(self._running.values(), return_when=asyncio.FIRST_COMPLETED)
         if key not in self._running:
             self._running[key] = asyncio.create_task(self._run(key, job))
-        return await asyncio.shield(self._running[key])
+        if ahead:
+            return await asyncio.shield(self._running[key])
+        self._priority.awaited.append(key)
+        try:
+            return await asyncio.shield(self._running[key])
+        finally:
+            self._priority.awaited.remove(key)
 
     async def _run(self, key: Hashable, job: Callable[[], Awaitable[Result]]) -> Result:
         try:

@@ -43,6 +43,40 @@ def test_visitors_who_leave_start_no_more_threads(harness: AgentHarness) -> None
     assert threads == ["dashboard"] * 2
 
 
+def test_work_that_nobody_waits_for_pauses_for_a_visitor(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(cache, "PAUSES", 3_600)
+    dashboard, done = dashboard_of(harness), list[str]()
+    (viewer, _), kept = harness.run(dashboard.viewers.of(None)), cache.Cache(dashboard.parts)
+    begun, visited, paused = (threading.Event() for _ in range(3))
+    monkeypatch.setattr("bot.dashboard.threads.sleep", lambda _: paused.set())
+
+    def abandoned(viewer: Viewer) -> Data:
+        begun.set()
+        visited.wait()
+        viewer.item(harness.id("WAZAA#31"))
+        done.append("abandoned")
+        paused.set()
+        return {}
+
+    def awaited(_: Viewer) -> Data:
+        visited.set()
+        paused.wait()
+        done.append("awaited")
+        return {}
+
+    async def visit() -> None:
+        left = asyncio.create_task(kept.get("a", viewer, abandoned))
+        await asyncio.to_thread(begun.wait)
+        left.cancel()
+        await kept.get("b", viewer, awaited)
+        await kept.get("a", viewer, abandoned)
+
+    asyncio.run(visit())
+    assert done == ["awaited", "abandoned"]
+
+
 def test_a_text_that_is_erased_meanwhile_is_not_served(harness: AgentHarness) -> None:
     dashboard, item = dashboard_of(harness), harness.id("WAZAA#31")
     viewer, _ = harness.run(dashboard.viewers.of(None))
