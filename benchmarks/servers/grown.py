@@ -226,11 +226,10 @@ async def rolled_up(children: int) -> Measures:
             waits = Link(child, Relation.DEPENDS_ON, IssueId(RepoId(1), number - 1))
             facts.fold(state, LinkDeclared(waits, None, BY_ANNA, START), Index(1), START)
     words = {TextId("title"): "A title of about forty code points, no more"}
-    stage = Audience(state.persistent(), words.get, PAGES, repository(1))
-    spent = []
+    state, spent = state.persistent(), []
     for _ in range(5):
         start = time.process_time_ns()
-        text = roll_up(plan, stage) or ""
+        text = roll_up(plan, Audience(state, words.get, PAGES, repository(1))) or ""
         spent.append((time.process_time_ns() - start) / 1e6)
     return {"ms": median(spent), "characters": float(len(text))}
 
