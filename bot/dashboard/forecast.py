@@ -28,7 +28,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
 from bot.work.graph import reached
-from bot.work.plan import end_of, has_work, progress
+from bot.work.plan import contained, end_of, progress
 from bot.work.reasons import Status
 
 Waits = dict[IssueId, dict[IssueId, bool]]
@@ -106,7 +106,12 @@ def forecast(
         return Forecast(say(message("This plan is closed.")))
     found = progress(master, audience.work)
     direct, tasks = found.items, found.tasks
-    work = {*reached(master, partial(_below, master, audience))}
+    # Of the work of a dropped item only the closed part counts: it shows the pace.
+    inside, below = (
+        contained(master, audience.work),
+        reached(master, partial(_below, master, audience)),
+    )
+    work = {one for one in below if one in inside or not audience.open(one)}
     left, unticked = set(filter(audience.open, work)), sum(not task.ticked for task in tasks)
     if not left and not unticked:
         return Forecast(say(message("No work is open.")))
@@ -121,9 +126,9 @@ def forecast(
     result = _forecast(history, today, counts, chain, language)
     if with_record and result.p85:
         result = _with_record(result, history, today, language)
-    if not (below := work - direct):
+    if not (deeper := work - direct):
         return result
-    note = say(_DEEPER) % {"open": len(below & left), "closed": len(below - left)}
+    note = say(_DEEPER) % {"open": len(deeper & left), "closed": len(deeper - left)}
     return replace(result, details=(*result.details, note))
 
 
@@ -185,7 +190,7 @@ def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> Histo
 def _below(master: IssueId, audience: Audience, item: IssueId) -> set[IssueId]:
     """The work of ``item``, open or not. Other master issues may coordinate each other."""
     work = audience.work
-    if item != master and not has_work(item, work):
+    if item != master and not work.work_of(item):
         return set()
     peers = (
         work.masters - work.parts(item).keys() if item != master and item in work.masters else ()

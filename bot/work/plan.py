@@ -90,10 +90,14 @@ def _progress(plan: IssueId, work: Work) -> Progress:
 
 
 def contained(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
-    """The work of ``plan`` at any depth, open or not, parents first. Each maps to its parent nearest to the plan."""
+    """The work of ``plan`` at any depth, open or not, parents first. Each maps to its parent nearest to the plan.
+
+    It includes the open pull requests that are no piece, because they solve another.
+    """
     parents: dict[IssueId, IssueId] = {}
     for whole in (queue := [plan]):
-        for item in (one for piece in progress(whole, work).pieces for one in piece.items):
+        pieces = (one for piece in progress(whole, work).pieces for one in piece.items)
+        for item in (*pieces, *filter(work.is_open, work.work_of(whole))):
             if item != plan and item not in parents:
                 parents[item] = whole
                 if has_work(item, work):

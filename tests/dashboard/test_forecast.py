@@ -14,6 +14,7 @@ from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
+from bot.state.feature_tables.claims import MARKS, UNMARKED
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.team import Team
@@ -199,6 +200,21 @@ def test_parts_of_parts_count_like_parts() -> None:
     assert {*nested.said().details} ^ {*flat.said().details} == {
         "Unlike the progress bar, this counts sub-items: 2 open, 1 closed."
     }
+
+
+def test_what_was_finished_in_a_dropped_phase_still_counts_for_the_pace() -> None:
+    plan = Plan(0)
+    phase = plan.part(closed=0)
+    MARKS.put(
+        plan.state, phase, replace(UNMARKED, marks=replace(UNMARKED.marks, not_planned=True)), None
+    )
+    for week in range(6):
+        plan.part(closed=7 * week, of=phase)
+    plan.part(of=phase)
+    assert plan.said().details[1:3] == (
+        "Open items: 10.",
+        "In the last 6 weeks: 6 finished, 0 added.",
+    )
 
 
 def test_hidden_parts_and_what_is_below_them_do_not_count() -> None:

@@ -218,6 +218,25 @@ def test_the_band_leads_from_today_to_both_dates() -> None:
     assert burn_up(plan_of(scene)) is None, "in the past, parts may be known before their plan"
 
 
+def plan_in(team: Team) -> Plan:
+    unused: Any = None
+    return Plan(team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
+
+
+def test_a_pull_request_that_solves_a_part_is_inside_the_plan_everywhere() -> None:
+    team = Team()
+    solved = team.add("A")
+    words = f"Part of #29\n\nFixes gerivdb/{solved}"
+    pull = f"WAZAA#{team.act(acts.OpenPull('anna', place(solved).repo, 'P', words)).number}"
+    waiting = team.add("B", f"Part of #29\n\nDepends on {pull}")
+    plan = plan_in(team)
+    contents = Contents(plan, Filters())
+
+    assert contents.outside == plan.having(INDIRECT) == []
+    assert [*map(name, tree.tree(contents, None, 1)["rows"])] == [solved, waiting, pull]
+    assert plan.picture.progress.total == counts(contents)["open"]["own"] == 2
+
+
 def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> None:
     team = Team()
     dropped, waiting = team.add("A"), team.add("B")
@@ -226,8 +245,7 @@ def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> Non
     team.say("anna", waiting, f"Depends on {part}")
     team.act(acts.CloseIssue("anna", place(dropped).repo, place(dropped).number, completed=False))
     team.flow()
-    unused: Any = None
-    plan = Plan(team.id("WAZAA#29"), Viewer(None, False, frozenset(), team.audience(), unused))
+    plan = plan_in(team)
 
     assert Contents(plan, Filters()).outside == plan.having(INDIRECT) == [team.id(part)]
     assert plan.forecast.details == (

@@ -45,6 +45,7 @@ class Contents:
         self.work = work = plan.audience.work
         self.passes = cache(filters.passes(plan.audience))
         self.parent, self.outside = plan.contained, plan.having(INDIRECT)
+        self._open = {*plan.picture.open}
         wholes = (plan.master, *(one for one in self.parent if has_work(one, work)))
         self.progress = {one: progress(one, work) for one in wholes}
         self.parts = {one: self._parts(one, found) for one, found in self.progress.items()}
@@ -57,9 +58,11 @@ class Contents:
         ]
 
     def _parts(self, whole: IssueId, found: Progress) -> list[Part]:
+        """A pull request that solves another part has a line of its own only if something waits for it."""
         parts = list[Part]()
         for piece in found.pieces:
             parts += [Task(whole, piece.entry)] if piece.entry and not piece.items else piece.items
+        parts += (one for one in self.work.work_of(whole) if one in self._open)
         return [one for one in dict.fromkeys(parts) if one not in (whole, self.plan.master)]
 
     def status(self, part: Part) -> Status | None:
