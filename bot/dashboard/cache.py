@@ -14,7 +14,7 @@ from time import monotonic, thread_time
 import structlog
 
 from bot.dashboard.page import Data, Parts, Viewer
-from bot.dashboard.threads import Jobs, Priority, in_thread
+from bot.dashboard.threads import Jobs, in_thread
 from bot.dashboard.titles import Titles
 from bot.features.awareness.open_work import Habits, habits
 from bot.orchestrator.runtime.recovery import recorded_at
@@ -62,8 +62,7 @@ class Cache:
     def __init__(self, parts: Parts) -> None:
         self._parts, self._titles = parts, parts.kept(Titles)
         self._slots: defaultdict[str, dict[Hashable, _Slot]] = defaultdict(dict)
-        self._priority = parts.kept(Priority)
-        self._jobs, self._turn = Jobs[_Result](2, self._priority), asyncio.Lock()
+        self._jobs, self._turn = Jobs[_Result](at_once=2), asyncio.Lock()
         self._oldest = Index(0)
         self._habits: tuple[Instant, Habits] | None = None
         self.renewals = 0
@@ -115,10 +114,10 @@ class Cache:
 
     async def _compute(self, slot: _Slot, viewer: Viewer, compute: Compute) -> _Result:
         texts: dict[TextId, str | None] = {}
-        until = monotonic() + PAUSES
+        deadline = monotonic() + PAUSES
 
         def words(text: TextId) -> str | None:
-            self._priority.give_way(slot, until)
+            self._jobs.give_way(slot, deadline)
             if text not in texts:
                 texts[text] = self._titles.known(text) or viewer.audience.words(text)
             return texts[text]

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from bot.dashboard import replay
 from bot.dashboard.page import Parts, Viewer
-from bot.dashboard.threads import Jobs, Priority, in_thread
+from bot.dashboard.threads import Jobs, in_thread
 from bot.dashboard.view import seen_by
 from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
@@ -33,7 +33,7 @@ class Past:
     def __init__(self, parts: Parts) -> None:
         self._ledger, self._parts = parts.ledger, parts
         self._kept: dict[tuple[IssueId, Index], State] = {}
-        self._jobs, self._places = Jobs[State](1, parts.kept(Priority)), asyncio.Semaphore(WAITING)
+        self._jobs, self._places = Jobs[State](at_once=1), asyncio.Semaphore(WAITING)
         self._spare: ChildProcess | None = None
 
     async def prepare(self) -> None:

@@ -6,8 +6,6 @@ from concurrent.futures import ThreadPoolExecutor
 from time import monotonic, sleep
 from typing import Generic, TypeVar, TypeVarTuple
 
-from bot.dashboard.page import Parts
-
 Result = TypeVar("Result")
 Arguments = TypeVarTuple("Arguments")
 _POOL = ThreadPoolExecutor(4, "dashboard")
@@ -17,24 +15,13 @@ async def in_thread(work: Callable[[*Arguments], Result], *arguments: *Arguments
     return await asyncio.get_running_loop().run_in_executor(_POOL, work, *arguments)
 
 
-class Priority:
-    """Python's threads share one core. So a job that nobody waits for pauses while somebody waits for another."""
-
-    def __init__(self, _: Parts) -> None:
-        self.awaited: list[Hashable] = []
-
-    def give_way(self, key: Hashable, until: float) -> None:
-        """Call it now and then in the thread of the job ``key``. It pauses at most ``until`` that monotonic time."""
-        while self.awaited and key not in self.awaited and monotonic() < until:
-            sleep(0.01)
-
-
 class Jobs(Generic[Result]):
     """Callers with the same key share a job. Once begun, it runs and counts until it ends, even if they all leave."""
 
-    def __init__(self, at_once: int, priority: Priority) -> None:
-        self._at_once, self._priority = at_once, priority
+    def __init__(self, at_once: int) -> None:
+        self._at_once = at_once
         self._running: dict[Hashable, asyncio.Task[Result]] = {}
+        self._awaited: list[Hashable] = []
 
     @property
     def busy(self) -> bool:
@@ -50,11 +37,16 @@ class Jobs(Generic[Result]):
             self._running[key] = asyncio.create_task(self._run(key, job))
         if ahead:
             return await asyncio.shield(self._running[key])
-        self._priority.awaited.append(key)
+        self._awaited.append(key)
         try:
             return await asyncio.shield(self._running[key])
         finally:
-            self._priority.awaited.remove(key)
+            self._awaited.remove(key)
+
+    def give_way(self, key: Hashable, deadline: float) -> None:
+        """Pause the thread of the job ``key`` while visitors wait only for others: Python's threads share one core."""
+        while self._awaited and key not in self._awaited and monotonic() < deadline:
+            sleep(0.01)
 
     async def _run(self, key: Hashable, job: Callable[[], Awaitable[Result]]) -> Result:
         try:
