@@ -129,15 +129,18 @@ class Group:
         if (view := self.view) is None:
             return run
 
+        told = set[Identity]()
+
         def hear(sender: Identity, body: bytes) -> None:
             try:
                 run(_value(takes, body))
             except Outage:
-                _log.warning(
-                    "a member is another version of ecos: finish the upgrade",
-                    member=sender.name,
-                    topic=topic,
-                )
+                if sender not in told:
+                    _log.warning(
+                        "a member is another version of ecos: finish the upgrade",
+                        member=sender.name,
+                    )
+                told.add(sender)
 
         def call(params: Params) -> None:
             run(params)
