@@ -81,7 +81,6 @@ class Graph:
         """Take over the cache of ``earlier``, a graph for the same viewer, except for the ``changed`` items."""
         near = self._near = earlier._near  # noqa: SLF001 of the same class
         earlier._near = {}  # noqa: SLF001 a copy would cost more than reading the few that it still needs
-        earlier.progresses.clear()  # or ``consulted`` would lack their items
         for item in changed:
             near.pop(item, None)
             for link in self.state.links_of.get(item, ()) if item in self._entries else ():

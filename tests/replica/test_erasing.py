@@ -146,7 +146,7 @@ def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
 @pytest.mark.parametrize("commit", [5, 100])
 @pytest.mark.parametrize("crew", [plainly, wordy], ids=["plainly", "wordy"])
 def test_whenever_it_goes_what_crews_were_told_of_it_goes_too(commit: int, crew: Crew) -> None:
-    for moment in range(0, 1_300, 25 if LONG else 110):
+    for moment in range(0, 1_300, 25):
         harness = planned(Course(commit=commit, crew=crew, drafting=60))
         harness.say("anna", "WAZAA#29", DOCS)
         harness.wait(moment)

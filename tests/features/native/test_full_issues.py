@@ -15,7 +15,6 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.record.link import MirrorEnd
 from bot.state.places import MOST
 from bot.vocabulary import HOUR, IssueRef, Relation, RepoName
-from tests.conftest import LONG
 from tests.lab.sandbox.client import START
 from tests.replica.harness import ReplicaHarness, place, seeded_store
 
@@ -81,7 +80,7 @@ def test_the_limits_are_those_of_the_sandbox() -> None:
 
 @pytest.mark.long
 def test_far_too_many_parts_cost_hardly_a_refused_write() -> None:
-    many = 3_000 if LONG else 400
+    many = 3_000
     harness = lived(stated(many, "Part of #29"))
 
     assert len(parts(harness)) == 100
