@@ -79,7 +79,8 @@ class Plan:
         """It names the first blockers, and all that are ``drawn``."""
         state, blockers = self.audience.state, self.blockers.get(item, ())
         held = taken(item, state) if self.audience.open(item) else None
-        status = self._open.get(item) or self.status.get(item, INDIRECT)
+        end = self.audience.work.end(item) if item in self.contained else None
+        status = self._open.get(item) or (end.value if end else INDIRECT)
         return {
             "item": self.viewer.item(item),
             "status": "not planned" if ending(item, state) is Why.NOT_PLANNED else status,

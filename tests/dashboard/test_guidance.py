@@ -96,6 +96,7 @@ def test_history_says_which_times_it_has() -> None:
     assert "1 day ago" not in page
     assert re.search(r'name="at" type="datetime-local" value="\d', page)
     harness.wait(2 * 24 * 60 * MINUTE)
+    assert visitor.json(f"{PLAN}?at={visitor.json(PLAN)['history_from'][:16]}")["known"]
     (link,) = re.findall(r'href="([^"]*)">\d+ days? ago', visitor.html(PLAN))
     assert "This is what ecos knew" in visitor.html(link.replace("&amp;", "&"))
 

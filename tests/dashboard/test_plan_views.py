@@ -253,3 +253,25 @@ def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> Non
         "Blockers outside the plan: 1.",
         "2 items must be finished one after another.",
     )
+
+
+def test_each_view_and_the_needs_include_an_inner_plan() -> None:
+    harness = AgentHarness()
+    harness.says("anna", "ECOYSTEM#236", "/ecos link WAZAA#29 as part-of")
+    done, dropped, waiting = (
+        harness.open("anna", "ECOYSTEM", title, words)
+        for title, words in (("Done", "Part of #236"), ("Old", ""), ("Waits", "Part of #236"))
+    )
+    harness.says("anna", waiting, f"Depends on {dropped}")
+    harness.does(acts.CloseIssue, "anna", done)
+    harness.act(
+        acts.CloseIssue("anna", place(dropped).repo, place(dropped).number, completed=False)
+    )
+    harness.settle()
+    visitor = Visitor(harness)
+
+    graph = visitor.json(f"{PAGE}?view=graph&status=done")["graph"]["others"]["rows"]
+    assert [*map(name, graph)] == columns(visitor)["done"] == [done]
+    assert graph[0]["status"] == "done"
+    needs = (visitor.json(PAGE)["needs"], visitor.json("/"))
+    assert [[*map(name, one["dropped"]["rows"])] for one in needs] == [[waiting]] * 2

@@ -9,6 +9,7 @@ from bot.dashboard.graphs.drawing import CARD, NODES, Edges, drawing, ends, fitt
 from bot.dashboard.graphs.layout import MARGIN
 from bot.dashboard.page import Data
 from bot.dashboard.plan import Plan
+from bot.dashboard.plan_views.contents import Contents
 from bot.features.awareness.ranking import critical_path
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
@@ -19,8 +20,9 @@ LISTED = 25
 _ORDER = {status: nth for nth, status in enumerate(reversed(Status))}
 
 
-def graph(plan: Plan, query: dict[str, str], passes: Callable[[IssueId], bool]) -> Data:
-    """Items that fail the filter are drawn only beside one that ``passes``. ``query`` is kept in links."""
+def graph(contents: Contents, query: dict[str, str]) -> Data:
+    """Items that fail the filter are drawn only beside one that passes. ``query`` is kept in links."""
+    plan, passes = contents.plan, contents.passes
     work, path = plan.audience.work, critical_path(plan.master, plan.audience)
     waits, met = (
         {edge: fields for edge, fields in edges.items() if any(map(passes, edge))}
@@ -30,7 +32,8 @@ def graph(plan: Plan, query: dict[str, str], passes: Callable[[IssueId], bool]) 
     if len(edges) == len(waits) and len(ends(edges)) <= WITH_DONE:
         edges = fitting(waits | met, WITH_DONE)
     drawn, waiting = ends(edges), ends(waits)
-    others = [one for one in plan.status if one not in drawn and one not in waiting and passes(one)]
+    items = (one for one in contents.listed if isinstance(one, IssueId))
+    others = [one for one in items if one not in drawn and one not in waiting and passes(one)]
     others.sort(key=lambda one: _ORDER[work.status(one)])
 
     def node(item: IssueId) -> Data:

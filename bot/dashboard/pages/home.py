@@ -14,7 +14,7 @@ from bot.dashboard.pages.runs import paused, run_rows, running
 from bot.dashboard.plan import Plan
 from bot.dashboard.signals import drafts, signal_row
 from bot.dashboard.translation import message
-from bot.features.awareness.ranking import brief, signals
+from bot.features.awareness.ranking import brief, signals, waiting_for_people
 from bot.features.awareness.signal import Concern, Signal
 from bot.features.checks.plan_order import Step, order_of
 from bot.features.drafts.table import OPEN
@@ -93,10 +93,11 @@ def needs(
     }
 
 
-def needs_of(plan: Plan, found: Sequence[Signal]) -> Data:
+def needs_of(plan: Plan) -> Data:
     """Of the plan, all that it waits for, and the pull requests that close those."""
     planned, near = {plan.master, *plan.picture.open}, plan.audience.work.near
     pulls = {pull for one in planned for pull in near(one).closed_by}
+    found = waiting_for_people(planned, plan.audience)
     return needs(plan.viewer, found, {*filter(plan.audience.state_of, planned | pulls)}, planned)
 
 

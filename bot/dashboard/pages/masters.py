@@ -62,7 +62,7 @@ async def master(viewer: Viewer, request: Request) -> Data:
     value = high if at is None else at // 1000
     slider = {"min": low, "max": high, "step": step, "value": value, "from": iso(low * 1000)}
     return data | {
-        "history_from": iso(1000 * min(start, now)),
+        "history_from": iso(60_000 * (min(start, now) // 60 + 1)),  # pages show minutes
         "earlier": [
             {"days": days, "at": iso(1000 * then)}
             for days in DAYS_AGO
@@ -111,7 +111,7 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     found = signals_of(plan.master, plan.audience, plan.viewer.habits)
     others = [one for one in found if one.rule not in NEEDS]
     return data | {
-        "needs": needs_of(plan, found),
+        "needs": needs_of(plan),
         "others": {
             "rows": [signal_row(one, plan.viewer) for one in others[:ROWS]],
             "more": len(others[ROWS:]),
@@ -130,7 +130,7 @@ def _view(choice: _Choice, contents: Contents, as_of: str | None) -> Data:
     data, filters, plan = Data(), choice.filters, contents.plan
     if choice.view == "graph" or choice.twin:
         query = filters.query | ({"at": as_of} if as_of else {})
-        drawn = graph(plan, query, contents.passes)
+        drawn = graph(contents, query)
         data["graph"] = (
             with_all_items(drawn, plan, query, contents.passes) if choice.twin else drawn
         )

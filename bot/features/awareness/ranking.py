@@ -66,6 +66,14 @@ def signals_of(master: IssueId, audience: Audience, habits: Habits | None = None
     return _ranked(_found(items, items, {master, *_closed_parts(items, work)}, work), work)
 
 
+def waiting_for_people(items: Iterable[IssueId], audience: Audience) -> list[Signal]:
+    """The signals about questions and dropped dependencies of ``items``, whichever plan they belong to."""
+    work, rules = OpenWork(audience), (concerns.held, concerns.dropped)
+    return _ranked(
+        (rule(item, work) for item in filter(audience.open, items) for rule in rules), work
+    )
+
+
 def _closed_parts(items: Iterable[IssueId], work: OpenWork) -> Iterator[IssueId]:
     for item in items:
         yield from work.of_master(item) if item in work.masters else work.around(item).closed_parts
