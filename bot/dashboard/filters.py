@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import asdict, dataclass, fields
+from dataclasses import asdict, dataclass, fields, replace
 
 from bot.dashboard.page import Data
 from bot.dashboard.translation import message
@@ -53,6 +53,7 @@ class Filters:
     def of(cls, query: Mapping[str, str]) -> "Filters":
         """Raises UserMistake."""
         found = cls(*(" ".join(query.get(one.name, "").split()) for one in fields(cls)))
+        found = replace(found, status=found.status.casefold())
         if len(found.q.split()) > MOST_WORDS or any(
             len(one) > LONGEST for one in found.query.values()
         ):
@@ -91,9 +92,13 @@ class Filters:
         """Those whose items may pass."""
         return _named(self.repository, state)
 
+    @property
+    def words(self) -> list[str]:
+        """Those of ``q``, without the quotation marks and commas around them."""
+        return [*dict.fromkeys(one.strip('"“”«»,;') or one for one in searchable(self.q).split())]
+
     def terms(self, state: State) -> list[Term]:
-        words = dict.fromkeys(searchable(self.q).split())
-        return [Term(one, items_named(one, state), _named(one, state)) for one in words]
+        return [Term(one, items_named(one, state), _named(one, state)) for one in self.words]
 
     def candidates(self, work: Work) -> Iterable[ItemSnapshot]:
         """All items that may pass. It is much faster than to test each; it does not look at ``q``."""

@@ -40,6 +40,7 @@ def test_words_and_numbers_find_items(harness: AgentHarness) -> None:
     anna = Visitor(harness, "anna")
     titled = ["FLUENCE#20", "Vault#7", "WAZAA#32"]
     assert found(anna, q=" COEUR  reecri ") == titled, "the open first, the last changed first"
+    assert found(anna, q='"coeur, reecri"') == titled
     assert found(anna, q="31") == ["WAZAA#31", *titled]
     address = "https://github.com/gerivdb/WAZAA/issues/31#issuecomment-1"
     for name in ("#31", "wazaa#31", "gerivdb/WAZAA#31", address, "31 chore"):
@@ -51,7 +52,7 @@ def test_words_and_numbers_find_items(harness: AgentHarness) -> None:
 
 def test_filters_narrow_the_search(harness: AgentHarness) -> None:
     anna = Visitor(harness, "anna")
-    assert found(anna, label="good first issue") == found(anna, status="blocked") == ["WAZAA#31"]
+    assert found(anna, label="good first issue") == found(anna, status="Blocked") == ["WAZAA#31"]
     assert found(anna, status="done") == found(anna, q="coeur", repository="wazaa") == ["WAZAA#32"]
     assert found(anna, worker="ada") == ["FLUENCE#20"]
     assert found(anna, worker="@Anna", repository="gerivdb/Vault") == ["Vault#7"]

@@ -77,7 +77,7 @@ class Contents:
         filters = self.filters
         if replace(filters, q="", status="") or filters.status not in ("", self.status(part)):
             return False
-        return all(one in searchable(self.words(part)) for one in searchable(filters.q).split())
+        return all(one in searchable(self.words(part)) for one in filters.words)
 
     def words(self, task: Task) -> str:
         """Addresses of items are shortened, as GitHub shows them."""
