@@ -144,7 +144,7 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
         yield Text(f"  {_safe(one['text'])}")
         yield _address(one, "")
     if blocked := data["blocked"][:BLOCKED]:
-        yield _heading("Blocked", f"{len(blocked)} of {counts['blocked']:,}")
+        yield _heading("Blocked issues", f"{len(blocked)} of {counts['blocked']:,}")
     for one in blocked:
         yield _titled(one, width)
         yield _address(one, "; ".join(one["reasons"]))
