@@ -174,7 +174,6 @@ def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
             leader = await group.leader(history)
             filling = asyncio.create_task(fill())
             await until(lambda: "raise --quota-backend-bytes" in leader._gateway.trouble)
-            await leader.barrier()
             node.kill()
             node.options.pop()
             node.start()
