@@ -138,8 +138,8 @@ class Ledger:
         return person != BOT and role.value >= Permission.TRIAGE.value
 
     def write(self, by: str, origin: Origin, claims: Claims, nth: int) -> None:
-        """A bot states only what its own pull request waits for."""
-        own = by == BOT == self.setting.bodies[PULL][0] and origin == (PULL, 0)
+        """A bot states only what a pull request waits for, in its description."""
+        own = by == BOT and origin == (PULL, 0)
         if own:
             claims = tuple(one for one in claims if link_of(PULL, one)[:2] == (PULL, DEPENDS))
         self.texts[origin] = Said(claims, self.may(by, origin[0]), by == BOT and not own, nth)

@@ -274,6 +274,13 @@ plays = (
 @example(
     OPEN,
     [
+        Step("body", "anna", PULL, says=((DEPENDS, 0),)),
+        Step("body", BOT, PULL, says=((DEPENDS, 0), (DEPENDS, 1))),
+    ],
+)
+@example(
+    OPEN,
+    [
         Step("write", "tom", 0, says=((PART, PULL),)),
         Step("write", "tom", 0, says=((DEPENDS, PULL),)),
     ],
