@@ -29,8 +29,8 @@ REST, LEAST_REST = 3, 1_500
 """A result is not renewed before ``REST`` times the CPU time that it took, nor before ``LEAST_REST`` milliseconds."""
 RENEWAL = 2_500
 """Milliseconds allowed for a renewal. After a change, a result is used for this long plus its ``rest``."""
-PAUSES = 1.5
-"""Seconds after its start in which a job that nobody waits for gives way to others."""
+LONGEST_PAUSE = 1.5
+"""A job that nobody waits for pauses for others, but only until this many seconds after its start."""
 KEPT = 256
 """Results of each kind."""
 
@@ -114,7 +114,7 @@ class Cache:
 
     async def _compute(self, slot: _Slot, viewer: Viewer, compute: Compute) -> _Result:
         texts: dict[TextId, str | None] = {}
-        deadline = monotonic() + PAUSES
+        deadline = monotonic() + LONGEST_PAUSE
 
         def words(text: TextId) -> str | None:
             self._jobs.give_way(slot, deadline)

@@ -3,7 +3,8 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Hashable
 from concurrent.futures import ThreadPoolExecutor
-from time import monotonic, sleep
+from threading import Condition
+from time import monotonic
 from typing import Generic, TypeVar, TypeVarTuple
 
 Result = TypeVar("Result")
@@ -22,6 +23,7 @@ class Jobs(Generic[Result]):
         self._at_once = at_once
         self._running: dict[Hashable, asyncio.Task[Result]] = {}
         self._awaited: list[Hashable] = []
+        self._changed = Condition()
 
     @property
     def busy(self) -> bool:
@@ -37,16 +39,22 @@ class Jobs(Generic[Result]):
             self._running[key] = asyncio.create_task(self._run(key, job))
         if ahead:
             return await asyncio.shield(self._running[key])
-        self._awaited.append(key)
+        with self._changed:
+            self._awaited.append(key)
+            self._changed.notify_all()
         try:
             return await asyncio.shield(self._running[key])
         finally:
-            self._awaited.remove(key)
+            with self._changed:
+                self._awaited.remove(key)
+                self._changed.notify_all()
 
     def give_way(self, key: Hashable, deadline: float) -> None:
         """Pause the thread of the job ``key`` while visitors wait only for others: Python's threads share one core."""
-        while self._awaited and key not in self._awaited and monotonic() < deadline:
-            sleep(0.01)
+        with self._changed:
+            self._changed.wait_for(
+                lambda: not self._awaited or key in self._awaited, deadline - monotonic()
+            )
 
     async def _run(self, key: Hashable, job: Callable[[], Awaitable[Result]]) -> Result:
         try:

@@ -46,11 +46,17 @@ def test_visitors_who_leave_start_no_more_threads(harness: AgentHarness) -> None
 def test_work_that_nobody_waits_for_pauses_for_a_visitor(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(cache, "PAUSES", 3_600)
+    monkeypatch.setattr(cache, "LONGEST_PAUSE", 3_600)
     dashboard, done = dashboard_of(harness), list[str]()
     (viewer, _), kept = harness.run(dashboard.viewers.of(None)), cache.Cache(dashboard.parts)
     begun, visited, paused = (threading.Event() for _ in range(3))
-    monkeypatch.setattr("bot.dashboard.threads.sleep", lambda _: paused.set())
+    wait = kept._jobs._changed.wait
+
+    def pause(timeout: float) -> bool:
+        paused.set()
+        return wait(timeout)
+
+    monkeypatch.setattr(kept._jobs._changed, "wait", pause)
 
     def abandoned(viewer: Viewer) -> Data:
         begun.set()
