@@ -133,7 +133,7 @@ class Group:
 
         def hear(sender: Identity, body: bytes) -> None:
             try:
-                run(_value(takes, body))
+                params = _value(takes, body)
             except Outage:
                 if sender not in told:
                     _log.warning(
@@ -141,6 +141,8 @@ class Group:
                         member=sender.name,
                     )
                 told.add(sender)
+            else:
+                run(params)
 
         def call(params: Params) -> None:
             run(params)

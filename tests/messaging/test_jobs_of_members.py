@@ -107,19 +107,22 @@ async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
         yield team
         for task in team.tasks:
             task.cancel()
-        await asyncio.gather(*team.tasks, return_exceptions=True)
+        if team.tasks:
+            await asyncio.wait(team.tasks)
     await team.bus.close()
 
 
-async def test_a_message_of_another_version_is_logged(team: Team) -> None:
+async def test_messages_of_another_version_are_logged_once(team: Team) -> None:
     a, b, _ = team.seats()
     heard = list[Job]()
     b.group.at_all("news", Job, heard.append)
-    tell = a.group.at_all("news", Nothing, lambda _: None)
+    tell = a.group.at_all("news", Job, lambda _: None)
     with capture_logs() as logs:
-        tell(Nothing())
-        await until(lambda: any("another version" in one["event"] for one in logs))
-    assert (heard, logs[-1]["member"]) == ([], "a")
+        for _unreadable in range(2):
+            a.peers.tell(b.peers.me.replica, "news", b"{}")
+        tell(Job("key", "payload"))
+        await until(lambda: heard)
+    assert [one["member"] for one in logs if "another version" in one["event"]] == ["a"]
 
 
 async def test_jobs_go_by_name_then_by_load_and_leave_a_dead_member(team: Team) -> None:
