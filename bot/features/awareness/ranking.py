@@ -52,8 +52,7 @@ def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
     tables = (table.of(audience.state) for table in (*HOLDS, AGENT_RUNS))
     held = {item for table in tables for item in table if item in items}
     found = _found(linked | held, planned, parents, work)
-    others = items - linked - held if audience.state.policy.agent_rules.approve_filed else ()
-    unapproved = (concerns.unapproved(item, work) for item in others)
+    unapproved = (concerns.unapproved(item, work) for item in items - linked - held)
     return _ranked((*found, *unapproved, *concerns.orphans(opened, planned, work)), work)
 
 
