@@ -94,7 +94,7 @@ class Filters:
 
     @property
     def words(self) -> list[str]:
-        """Those of ``q``, without the quotation marks and commas around them."""
+        """The words of ``q``, without the quotation marks and commas around them."""
         return [*dict.fromkeys(one.strip('"“”«»,;') or one for one in searchable(self.q).split())]
 
     def terms(self, state: State) -> list[Term]:

@@ -99,18 +99,16 @@ def forecast(
 ) -> Forecast:
     """The forecast on the day of ``audience.now``, from the items that the audience may see.
 
-    Its record takes most of the time: one more forecast for each week of the window.
+    ``with_record`` also tests the method on the past weeks of the plan, which takes most of the time.
     """
     say = Translations(language).gettext
     if not audience.open(master):
         return Forecast(say(message("This plan is closed.")))
     found = progress(master, audience.work)
     direct, tasks = found.items, found.tasks
-    # Of the work of a dropped item only the closed part counts: it shows the pace.
-    inside, below = (
-        contained(master, audience.work),
-        reached(master, partial(_below, master, audience)),
-    )
+    inside = contained(master, audience.work)
+    below = reached(master, partial(_below, master, audience))
+    # The open parts of a dropped item will not be done. Its closed parts still show the pace.
     work = {one for one in below if one in inside or not audience.open(one)}
     left, unticked = set(filter(audience.open, work)), sum(not task.ticked for task in tasks)
     if not left and not unticked:

@@ -34,7 +34,7 @@ class Plan:
     def __init__(self, master: IssueId, viewer: Viewer, language: Language | None = None) -> None:
         self.master, self.viewer, self.audience = master, viewer, viewer.audience
         self.language = language or self.audience.state.policy.language
-        self.picture = shown = PlanSummary(master, viewer.audience)
+        self.rollup = shown = PlanSummary(master, viewer.audience)
         self._since = {wait.item: wait.since for wait in shown.waits}
         lists = self._since, shown.in_progress, shown.on_hold, shown.ready
         self._open = {one: STATUSES[nth] for nth, items in enumerate(lists) for one in items}
@@ -46,7 +46,7 @@ class Plan:
     def status(self) -> dict[IssueId, str]:
         ends = Status.DONE, Status.DROPPED
         return self._open | {
-            one: end.value for end in ends for one in chain(*self.picture.ended(end))
+            one: end.value for end in ends for one in chain(*self.rollup.ended(end))
         }
 
     @cached_property
@@ -59,11 +59,11 @@ class Plan:
 
     def having(self, status: str) -> list[IssueId]:
         if status == INDIRECT:
-            return [one for one in self.picture.open if one not in self.contained]
+            return [one for one in self.rollup.open if one not in self.contained]
         return [one for one, its in self.status.items() if its == status]
 
     def summary(self, expected: Forecast | None = None) -> Data:
-        shown, expected = self.picture, expected or self.forecast
+        shown, expected = self.rollup, expected or self.forecast
         weeks = trend(self.master, self.audience)
         dates = {"p50": iso(expected.p50), "p85": iso(expected.p85), "details": [*expected.details]}
         return {
@@ -92,20 +92,18 @@ class Plan:
             "waits_for": some(blockers, self.viewer, drawn),
             "failing": len(failing(state, item)),
             "since": iso(self._since.get(item)),
-            "awaited_by": self.picture.awaited[item],
+            "awaited_by": self.rollup.awaited[item],
         }
 
     def rows(self, items: Sequence[IssueId]) -> Data:
         return {"rows": [*map(self.row, items[:ROWS])], "more": len(items[ROWS:])}
 
     def ready(self) -> Data:
-        return self.rows(self.picture.ready)
+        return self.rows(self.rollup.ready)
 
     def working(self) -> Data:
         """What somebody has taken, of the work and of all that it waits for."""
-        return self.rows(
-            sorted(one for one in self.picture.open if taken(one, self.audience.state))
-        )
+        return self.rows(sorted(one for one in self.rollup.open if taken(one, self.audience.state)))
 
     def silences(self) -> Data:
         found = silenced_in(self.master, self.audience)
@@ -123,7 +121,7 @@ class Plan:
     def checks(self) -> Data:
         """Of open pull requests that are work, or close some; first those that wait."""
         state = self.audience.state
-        work, model = self.contained.keys() & self.picture.open, self.audience.work
+        work, model = self.contained.keys() & self.rollup.open, self.audience.work
         work.update([pull for one in work for pull in model.near(one).closed_by])
         pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
 

@@ -92,7 +92,7 @@ def _progress(plan: IssueId, work: Work) -> Progress:
 def contained(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
     """The work of ``plan`` at any depth, open or not, parents first. Each maps to its parent nearest to the plan.
 
-    It includes the open pull requests that are no piece, because they solve another.
+    An open pull request that solves a piece is included, although it is not a piece itself.
     """
     parents: dict[IssueId, IssueId] = {}
     for whole in (queue := [plan]):
@@ -135,7 +135,9 @@ def can_be_closed(plan: IssueId, work: Work) -> bool:
 def end_of(items: tuple[IssueId, ...], work: Work) -> Status | None:
     """How the piece of work ended that consists of ``items``; ``None`` while it is open."""
     ends = {*map(work.end, items)}
-    return None if None in ends else Status.DONE if Status.DONE in ends else Status.DROPPED
+    if None in ends:
+        return None
+    return Status.DONE if Status.DONE in ends else Status.DROPPED
 
 
 def is_pull(item: IssueId, work: Work) -> bool:

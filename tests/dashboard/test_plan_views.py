@@ -234,7 +234,7 @@ def test_a_pull_request_that_solves_a_part_is_inside_the_plan_everywhere() -> No
 
     assert contents.outside == plan.having(INDIRECT) == []
     assert [*map(name, tree.tree(contents, None, 1)["rows"])] == [solved, waiting, pull]
-    assert plan.picture.progress.total == counts(contents)["open"]["own"] == 2
+    assert plan.rollup.progress.total == counts(contents)["open"]["own"] == 2
 
 
 def test_the_open_part_of_a_dropped_item_is_outside_the_plan_everywhere() -> None:

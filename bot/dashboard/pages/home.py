@@ -95,7 +95,7 @@ def needs(
 
 def needs_of(plan: Plan) -> Data:
     """Of the plan, all that it waits for, and the pull requests that close those."""
-    planned, near = {plan.master, *plan.picture.open}, plan.audience.work.near
+    planned, near = {plan.master, *plan.rollup.open}, plan.audience.work.near
     pulls = {pull for one in planned for pull in near(one).closed_by}
     found = waiting_for_people(planned, plan.audience)
     return needs(plan.viewer, found, {*filter(plan.audience.state_of, planned | pulls)}, planned)
@@ -108,13 +108,13 @@ def _is_stopped(item: IssueId, state: State) -> bool:
 
 
 def _overview(viewer: Viewer, *, twin: bool) -> Data:
-    """The plans come first: the cache can pause the work at each of their titles, but not within the signals."""
+    """Computes the plans before the signals: a renewal can pause between two plans, but not during the signals."""
     audience, state = viewer.audience, viewer.audience.state
     known = filter(audience.state_of, dict.fromkeys(masters_in_order(state)))
     plans = {plan: _summary(plan, twin=twin) for plan in (Plan(one, viewer) for one in known)}
     found = signals(audience, viewer.habits)
     others = brief([one for one in found if one.rule not in NEEDS])
-    planned = {item for plan in plans if audience.open(plan.master) for item in plan.picture.open}
+    planned = {item for plan in plans if audience.open(plan.master) for item in plan.rollup.open}
     threads = {one.item for one in OPEN.of(state).values() if one.item in state.items}
     pulls = (one.id for one in audience.work.all_open if one.is_open_pull)
     rows = [
@@ -205,7 +205,7 @@ def _summary(plan: Plan, *, twin: bool) -> Data:
 def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
     if not plan.audience.open(plan.master):
         return None
-    shown, then = plan.picture, summary["trend"][-1 - QUIET_WEEKS]
+    shown, then = plan.rollup, summary["trend"][-1 - QUIET_WEEKS]
     moving = (one for one in shown.in_progress if not plan.audience.work.open_work(one))
     if (shown.waits or shown.on_hold) and not shown.ready and not any(moving):
         return Risk.STUCK

@@ -143,7 +143,7 @@ def _view(choice: _Choice, contents: Contents, as_of: str | None) -> Data:
 
 def _lists(plan: Plan, as_of: str | None) -> Data:
     """Only programs read these."""
-    shown = plan.picture
+    shown = plan.rollup
     tasks = [] if as_of else shown.task_words(plan.audience)[1][:ROWS]
     return {
         "ready": plan.ready(),

@@ -13,11 +13,11 @@ POINTS = 120
 def burn_up(plan: Plan) -> Data | None:
     """Places are in percent of the chart, from its top left corner. A plan without issues has no history."""
     audience, expected = plan.audience, plan.forecast
-    state, items = audience.state, plan.picture.progress.items
-    if not items or not plan.picture.progress.total or plan.master not in state.items:
+    state, items = audience.state, plan.rollup.progress.items
+    if not items or not plan.rollup.progress.total or plan.master not in state.items:
         return None
     last = (audience.now or state.recorded_at) // DAY
-    if not audience.open(plan.master) and not plan.picture.open:
+    if not audience.open(plan.master) and not plan.rollup.open:
         last = min(last, max(map(audience.since, (plan.master, *items))) // DAY or last)
     began = max(
         state.items[plan.master].created_at, min(state.items[one].created_at for one in items)
@@ -42,7 +42,7 @@ def burn_up(plan: Plan) -> Data | None:
         "done": " ".join(place(one.end, one.done) for one in counts),
         "total": " ".join([*(place(one.end, one.total) for one in counts), place(end, now.total)]),
         "band": None,
-        "undated": any(one.ticked for one in plan.picture.progress.tasks),
+        "undated": any(one.ticked for one in plan.rollup.progress.tasks),
     }
     if expected.p50:
         corners = (now.end, now.done), (expected.p50, now.total), (end, now.total)

@@ -45,14 +45,14 @@ class Contents:
         self.work = work = plan.audience.work
         self.passes = cache(filters.passes(plan.audience))
         self.parent, self.outside = plan.contained, plan.having(INDIRECT)
-        self._open = {*plan.picture.open}
+        self._open = {*plan.rollup.open}
         wholes = (plan.master, *(one for one in self.parent if has_work(one, work)))
         self.progress = {one: progress(one, work) for one in wholes}
         self.parts = {one: self._parts(one, found) for one, found in self.progress.items()}
         self._words: dict[Task, str] = {}
         ended = (one for one in self.parent if not work.is_open(one))
         self.listed: list[Part] = [
-            *plan.picture.open,
+            *plan.rollup.open,
             *sorted(ended, key=lambda one: (-plan.audience.since(one), one)),
             *(one for one in self.parts[plan.master] if isinstance(one, Task)),
         ]
@@ -106,7 +106,7 @@ class Contents:
             "waits_for": some(
                 [one for one in blockers if not is_dropped(one, state)], viewer, most=2
             ),
-            "blocks": self.plan.picture.awaited[part] if status is Status.READY else 0,
+            "blocks": self.plan.rollup.awaited[part] if status is Status.READY else 0,
             "note": self._note(part),
             "progress": {"done": found.done, "total": found.total} if found else None,
         }

@@ -14,7 +14,7 @@ def counts(contents: Contents) -> Data:
     found = Counter(map(contents.status, contents.listed))
     first = Counter(map(contents.status, contents.parts[contents.plan.master]))
     left, first_left = (sum(level[one] for one in (None, *OPEN)) for level in (found, first))
-    progress = contents.plan.picture.progress
+    progress = contents.plan.rollup.progress
     return {
         "statuses": {one.value: found[one] for one in OPEN},
         "open": _sum(left, first_left, progress.total - progress.done, len(contents.outside)),

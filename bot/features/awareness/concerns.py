@@ -211,7 +211,9 @@ def orphans(
             issues[one.id.repo].add(one.id)
     for own in (found - work.masters for found in issues.values()):
         figures = len(own & planned), len(own)
-        for item in own - planned if 4 * figures[0] >= 3 * figures[1] else ():
+        if 4 * figures[0] < 3 * figures[1]:
+            continue
+        for item in own - planned:
             if not work.around(item).parents:
                 since, weight = Instant(work.since(item) + WEEK), 1 + len(work.around(item).parts)
                 yield Signal(Concern.ORPHAN, item, since, (), figures, weight)
