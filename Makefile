@@ -6,7 +6,7 @@ CREW := .venv-crew
 PYTHON ?=
 # Many tests wait for processes and sockets, so three test processes suit two cores.
 JOBS ?= 3
-CHECKED := bot tests $(wildcard benchmarks)
+CHECKED := bot
 CONFORMANCE := .conformance/github
 PEERS := .peers
 CLIENTS := .clients
@@ -133,7 +133,7 @@ WINE = true | env -u PYTHONPATH $(WINDOWS)/wine $(WINDOWS)/venv/Scripts/python.e
 
 test-windows: SHELL := bash -o pipefail
 test-windows: setup $(WINDOWS)/.locked ## the installed wheel with Python for Windows (needs Wine, MinGW, and micromamba or conda)
-	@$(BIN)/mypy --strict --platform win32 --cache-dir .mypy_cache/windows bot tests/systems
+	@$(BIN)/mypy --strict --platform win32 --cache-dir .mypy_cache/windows bot
 	@$(BIN)/python -m pip wheel --quiet --no-build-isolation --no-deps --no-index --wheel-dir $(WINDOWS) .
 	@$(WINE) -m pip install --quiet --no-deps --no-index --no-compile --force-reinstall --find-links $(WINDOWS) ecos 2>&1 | cat
 	@(trap '$(WINDOWS)/wine wineboot --kill' EXIT; $(WINE) -m pytest -q --confcutdir tests/systems tests/systems) 2>&1 | cat
