@@ -27,7 +27,7 @@ from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import ItemState
 
-RULES_VERSION = 8
+RULES_VERSION = 9
 """Raised when the same situation would be decided differently. A replay compares only decisions of its own version."""
 
 Rule = Callable[[Inbound, Situation], Decision]

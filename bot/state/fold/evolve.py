@@ -53,7 +53,7 @@ from bot.state.model import State
 from bot.state.pending import Waiting
 from bot.vocabulary import Index, Instant, RepoId
 
-FOLD_VERSION = 8
+FOLD_VERSION = 9
 """Raise it when the same log folds to another state than before; snapshots of another version are not used."""
 
 _RECEIVED, _DECIDED = codec.kind_of(Received), codec.kind_of(Decided)
