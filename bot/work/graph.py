@@ -45,6 +45,9 @@ class Near(NamedTuple):
     duplicates: Ends = NONE
     closes: Ends = NONE
     closed_by: Ends = NONE
+    implements: Ends = NONE
+    """At a pull request: the issues that it implements, whether that is stated or inferred."""
+    implemented_by: Ends = NONE
     named: Ends = NONE
     named_by: Ends = NONE
     unconfirmed: Sequence[Link] = ()
@@ -179,6 +182,8 @@ class Graph:
             record = records[link]
             if roles and record.confirmed:
                 found[roles[0] if outward else roles[1]][other] = link
+                if link.relation is Relation.IMPLEMENTS and is_from_pull_to_issue(link, self.state):
+                    found["implements" if outward else "implemented_by"][other] = link
             elif roles and own_proofs(link, self.state):
                 unconfirmed.append(link)
             if lists and record.confirmed_at(Origin(item)):
@@ -233,6 +238,14 @@ class Graph:
         theirs = self._entries.get(item) if item in near.named_by else None
         mutual = theirs is not None and any(plan in one.items for one in theirs.entries)
         return not mutual or plan in self.masters
+
+
+def is_from_pull_to_issue(link: Link, state: State) -> bool:
+    source = state.items.get(link.source)
+    target = state.items.get(link.target)
+    if source is None or target is None:
+        return False
+    return source.kind is ItemKind.PULL_REQUEST and target.kind is ItemKind.ISSUE
 
 
 def own_proofs(link: Link, state: State) -> list[Proof]:
