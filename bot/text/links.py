@@ -9,11 +9,11 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from bot.frozen import dataclass, replace
+from bot.text.entries import Outline
 from bot.text.markdown.document import Block, Document, Line
 from bot.text.markdown.reader import read
 from bot.text.markdown.tasklists import unfenced
 from bot.text.mentions import Mention, Sighting, read_reference
-from bot.text.outline import Outline
 from bot.text.phrases import NEEDS
 from bot.text.relations import Grammar, RelationWord
 from bot.text.sentences.above import Above, Over

@@ -7,14 +7,14 @@ It never checks whether something is done: a tick is a person's statement. docs/
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field, replace
-from enum import Enum, StrEnum
+from dataclasses import replace
 from functools import cached_property
 from html import unescape
 from itertools import groupby
 
 from bot.text import headings
 from bot.text.address import is_addressed, whole_row
+from bot.text.entries import Counts, Entry, EntryKind, Outline
 from bot.text.headings import Topic, topic_of
 from bot.text.markdown.document import Block, Document, Line, Piece
 from bot.text.markdown.inline import ENTITY, Kind
@@ -27,56 +27,6 @@ from bot.text.relations import Grammar
 from bot.text.relations import grammar as plain_grammar
 from bot.text.roles import Named, Role, is_statement, roles
 from bot.text.sentences.tables import tables_of
-
-
-class EntryKind(StrEnum):
-    HEADING = "heading"
-    TASK = "task"
-    """An entry of a checklist with everything inside it, or an entry of a plain list of work."""
-    REFERENCE = "reference"
-    """Another line, or row of a table, that names items."""
-
-
-class Counts(Enum):
-    """Where an entry is a piece of work."""
-
-    NOWHERE = "nowhere"
-    IN_MASTERS = "in master issues"
-    EVERYWHERE = "everywhere"
-
-
-@dataclass(frozen=True, slots=True)
-class Entry:
-    """``source[start:end]`` is the entry's line. ``ticked`` is ``None`` without a checkbox.
-
-    ``mentions``: the items that it names, except those that it waits for or is part of. ``stands``: the mentions that
-    are its work; it only cites the others. ``under``: the index of the task that contains it, else of its heading.
-    """
-
-    kind: EntryKind
-    words: str
-    start: int
-    end: int
-    ticked: bool | None = None
-    mentions: tuple[Mention, ...] = ()
-    under: int | None = None
-    stands: tuple[Mention, ...] = ()
-    requires: tuple[Mention, ...] = ()
-    counts: Counts = Counts.NOWHERE
-    blocks: tuple[Mention, ...] = ()
-
-
-@dataclass(slots=True)
-class Outline:
-    """``aside``: mentions that say nothing about the issue itself, such as what one entry requires. ``numbers``:
-    mentions that mean a row of a table. ``fenced``: mentions in a ``[tasklist]`` block, which other parsers see as
-    code."""
-
-    entries: list[Entry] = field(default_factory=list)
-    aside: list[Mention] = field(default_factory=list)
-    numbers: list[Mention] = field(default_factory=list)
-    fenced: list[Mention] = field(default_factory=list)
-
 
 _ENTRY = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z")
 """The end of what precedes the words of a list entry, with its checkbox if it has one."""

@@ -12,9 +12,10 @@ import yaml
 
 from bot.crews.brief import WORDS_LIMIT, Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.record.draft import Purpose
+from bot.text.entries import Entry
 from bot.text.markdown.reader import read
 from bot.text.mentions import Mention
-from bot.text.outline import Entry, outline
+from bot.text.outline import outline
 from bot.text.relations import grammar
 from bot.vocabulary import (
     FactId,

@@ -28,10 +28,11 @@ from bot.features.sessions.yjs.update import decode, encode, units
 from bot.orchestrator.runtime.library import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
+from bot.text.entries import EntryKind
 from bot.text.links import EVIDENCE_LIMIT, in_pull_request, read_links
 from bot.text.markdown.inline import Kind
 from bot.text.markdown.reader import read
-from bot.text.outline import EntryKind, outline
+from bot.text.outline import outline
 from bot.text.plain import borrowed, plain
 from bot.text.relations import grammar
 from bot.text.section import Unplaceable, section_in, with_section, without_sections

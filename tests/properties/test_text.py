@@ -10,11 +10,12 @@ from bot.commands.catalogue import names as commands_named
 from bot.commands.command import Command, Help, Mistake, Status, Why
 from bot.commands.parser import parse
 from bot.features.links.commands import Link, Unlink
+from bot.text.entries import EntryKind
 from bot.text.links import EVIDENCE_LIMIT
 from bot.text.markdown.inline import Kind
 from bot.text.markdown.reader import read
 from bot.text.mentions import Mention, read_reference
-from bot.text.outline import EntryKind, outline
+from bot.text.outline import outline
 from bot.text.plain import plain
 from bot.text.relations import TABLE, grammar
 from tests.text.statements import find_links

@@ -1,9 +1,9 @@
 """The statements of a text, for tests that need nothing else of it."""
 
+from bot.text.entries import Outline
 from bot.text.links import LinkStatement, read_links
 from bot.text.markdown.document import Document
 from bot.text.markdown.reader import read
-from bot.text.outline import Outline
 from bot.text.relations import Grammar
 
 

@@ -2,8 +2,9 @@
 
 import pytest
 
+from bot.text.entries import Entry
 from bot.text.markdown.reader import read
-from bot.text.outline import Entry, outline
+from bot.text.outline import outline
 from bot.text.relations import grammar
 
 GRAMMAR = grammar(aliases=("FLUENCE", "WAZAA"))

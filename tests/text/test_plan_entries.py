@@ -3,7 +3,7 @@
 import pytest
 
 from bot.orchestrator.inputs.text_parsing import reading_of
-from bot.text.outline import Counts
+from bot.text.entries import Counts
 from bot.text.relations import grammar
 
 

@@ -17,10 +17,10 @@ from bot.record.observed import AppSeen, Observed
 from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.repo_settings import masters
+from bot.text.entries import Outline
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.links import LinkStatement
 from bot.text.mentions import Mention
-from bot.text.outline import Outline
 from bot.text.relations import Grammar
 from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
 

@@ -10,9 +10,10 @@ from collections.abc import Callable, Mapping
 
 from bot.commands.parser import parse
 from bot.orchestrator.inputs.situation import SILENT, ParsedText, ParsedTexts, TextRequest
+from bot.text.entries import Outline
 from bot.text.links import read_links
 from bot.text.markdown.reader import read as read_text
-from bot.text.outline import Outline, may_list_work, read_outline
+from bot.text.outline import may_list_work, read_outline
 from bot.text.relations import Grammar
 from bot.text.sentences.lookalikes import may_refer
 from bot.vocabulary import TextId

@@ -11,8 +11,9 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_of, spoken_in
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
+from bot.orchestrator.rules.entries import note_entries
 from bot.orchestrator.say.audience import other_end
-from bot.record.fact import GONE, EntriesRead, EvidenceStated, Fact, PlanEntry
+from bot.record.fact import GONE, EvidenceStated, Fact
 from bot.record.inbound import (
     CommentDeleted,
     CommentWritten,
@@ -34,11 +35,8 @@ from bot.record.link import (
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.events import state_of
-from bot.state.feature_tables.plans import ENTRIES, Entries
 from bot.state.model import State
 from bot.text.links import LinkStatement, in_pull_request
-from bot.text.mentions import Mention
-from bot.text.outline import Counts, Outline
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 
@@ -91,40 +89,8 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
                 )
             )
         if not origin.comment:
-            facts += _entries(heard, where, situation.known)
+            facts += note_entries(heard, where, situation.known)
     return Decision(tuple(facts)) if facts else NOTHING
-
-
-def _entries(heard: ReadText, where: RepositorySnapshot, known: State) -> Iterator[Fact]:
-    """The entries that a description lists, if they changed."""
-    item, text, outline = heard.incoming.origin.item, heard.incoming.text, heard.reading.outline
-    entries = entries_in(outline, item, where, known) if outline else ()
-    now = Entries(text, entries) if text and entries else None
-    if item in known.items and now != ENTRIES.of(known).get(item):
-        yield EntriesRead(item, text, entries)
-
-
-def entries_in(
-    outline: Outline, plan: IssueId, where: RepositorySnapshot, known: State
-) -> tuple[PlanEntry, ...]:
-    """The entries of ``outline``. Items that do not exist yet are included: they count once they are linked."""
-
-    def items(mentions: Iterable[Mention]) -> tuple[IssueId, ...]:
-        found = filter(None, (name_lookup.look_up(one, where, known) for one in mentions))
-        return tuple(dict.fromkeys(one for _, one in found if one != plan))
-
-    return tuple(
-        PlanEntry(
-            one.start,
-            one.ticked,
-            own,
-            items(one.requires),
-            items(other for other in one.mentions if other not in one.stands),
-            one.counts is Counts.IN_MASTERS,
-        )
-        for one in outline.entries
-        if (own := items(one.stands)) or one.ticked is not None
-    )
 
 
 def _mentions(found: Iterable[Evidence], origin: Origin, known: State) -> Iterator[Evidence]:

@@ -11,7 +11,7 @@ from bot.log.history import Reading
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import reading_of
 from bot.orchestrator.inputs.texts_to_reread import text_at
-from bot.orchestrator.rules.link import entries_in
+from bot.orchestrator.rules.entries import entries_in
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record import codec
 from bot.record.inbound import ItemSnapshot, SweepDue
@@ -20,7 +20,8 @@ from bot.record.payload import Decided, Received
 from bot.state.feature_tables.plans import ENTRIES, Entries
 from bot.state.model import State
 from bot.state.repo_settings import masters
-from bot.text.outline import Outline, may_list_work
+from bot.text.entries import Outline
+from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, TextId
 
 SINCE = 8

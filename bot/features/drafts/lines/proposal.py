@@ -12,9 +12,10 @@ from bot.features.drafts.lines.texts import TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import ENTRIES
+from bot.text.entries import Counts, Entry, EntryKind
 from bot.text.escape import fenced
 from bot.text.markdown.reader import read
-from bot.text.outline import Counts, Entry, EntryKind, outline
+from bot.text.outline import outline
 from bot.text.plain import plain
 from bot.vocabulary import IssueId
 from bot.work.plan import end_of

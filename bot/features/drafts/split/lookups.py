@@ -37,9 +37,10 @@ from bot.record.draft import Purpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
+from bot.text.entries import Entry
 from bot.text.hidden import without_hidden
 from bot.text.markdown.reader import read
-from bot.text.outline import Entry, outline
+from bot.text.outline import outline
 from bot.text.plain import plain, shortened
 from bot.text.relations import grammar
 from bot.text.section import without_sections

@@ -16,8 +16,9 @@ from bot.record.kind import Fact, kind
 from bot.state.feature_tables.plans import ENTRIES, SERVED, Served
 from bot.state.fold.facts import Fold
 from bot.state.model import State
+from bot.text.entries import Entry
 from bot.text.markdown.reader import read
-from bot.text.outline import Entry, outline
+from bot.text.outline import outline
 from bot.text.relations import grammar
 from bot.vocabulary import Index, Instant, IssueId, TextId
 

@@ -3,8 +3,8 @@
 import re
 
 from bot.crews.proposal import TITLE_LIMIT
+from bot.text.entries import Entry
 from bot.text.escape import code
-from bot.text.outline import Entry
 from bot.text.plain import shortened
 
 ABOVE = 50

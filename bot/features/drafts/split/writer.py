@@ -22,10 +22,11 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import cut
 from bot.record.draft import CrewFault, Engine
 from bot.state.feature_tables.plans import ENTRIES
+from bot.text.entries import EntryKind
 from bot.text.escape import quoted
 from bot.text.markdown.blocks import line_at
 from bot.text.markdown.reader import read
-from bot.text.outline import EntryKind, outline
+from bot.text.outline import outline
 from bot.text.relations import grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId

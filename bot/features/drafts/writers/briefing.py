@@ -14,8 +14,9 @@ from bot.record.draft import Purpose
 from bot.record.link import Link
 from bot.record.observed import AppSeen
 from bot.state.feature_tables.plans import ENTRIES
+from bot.text.entries import Counts, Entry, EntryKind
 from bot.text.markdown.reader import read
-from bot.text.outline import Counts, Entry, EntryKind, outline
+from bot.text.outline import outline
 from bot.text.plain import plain
 from bot.text.section import without_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation

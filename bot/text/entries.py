@@ -1,0 +1,55 @@
+"""The types of a plan's outline: its entries, and where they count as work."""
+
+from dataclasses import dataclass, field
+from enum import Enum, StrEnum
+
+from bot.text.mentions import Mention
+
+
+class EntryKind(StrEnum):
+    HEADING = "heading"
+    TASK = "task"
+    """An entry of a checklist with everything inside it, or an entry of a plain list of work."""
+    REFERENCE = "reference"
+    """Another line, or row of a table, that names items."""
+
+
+class Counts(Enum):
+    """Where an entry is a piece of work."""
+
+    NOWHERE = "nowhere"
+    IN_MASTERS = "in master issues"
+    EVERYWHERE = "everywhere"
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """``source[start:end]`` is the entry's line. ``ticked`` is ``None`` without a checkbox.
+
+    ``mentions``: the items that it names, except those that it waits for or is part of. ``stands``: the mentions that
+    are its work; it only cites the others. ``under``: the index of the task that contains it, else of its heading.
+    """
+
+    kind: EntryKind
+    words: str
+    start: int
+    end: int
+    ticked: bool | None = None
+    mentions: tuple[Mention, ...] = ()
+    under: int | None = None
+    stands: tuple[Mention, ...] = ()
+    requires: tuple[Mention, ...] = ()
+    counts: Counts = Counts.NOWHERE
+    blocks: tuple[Mention, ...] = ()
+
+
+@dataclass(slots=True)
+class Outline:
+    """``aside``: mentions that say nothing about the issue itself, such as what one entry requires. ``numbers``:
+    mentions that mean a row of a table. ``fenced``: mentions in a ``[tasklist]`` block, which other parsers see as
+    code."""
+
+    entries: list[Entry] = field(default_factory=list)
+    aside: list[Mention] = field(default_factory=list)
+    numbers: list[Mention] = field(default_factory=list)
+    fenced: list[Mention] = field(default_factory=list)
