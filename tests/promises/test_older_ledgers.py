@@ -4,14 +4,21 @@ import json
 import os
 import sqlite3
 import tarfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import closing
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from bot.features.drafts.table import OPEN
+from bot.github.own import journal
+from bot.github.own.seal import seal_in
 from bot.lab.sandbox.wire import Observer
+from bot.log.reader import LedgerReader
+from bot.orchestrator.runtime.recovery import recover
+from bot.state import snapshot
 from tests.cli.living import STORY, lived_in, sandbox, settled
 from tests.conftest import CONFORMANCE
 from tests.end_to_end.process import ecos, serving
@@ -26,10 +33,14 @@ LEFT = {
     "72cb5ce3-ecosystem": "ledger",
     "72cb5ce3-raft": "a",
     "72cb5ce3-pbft": "executor",
+    "0a5284c1-polling": "ledger",
+    "0a5284c1-runs": "ledger",
 }
 """Each archive, with the data folder in it that is opened."""
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
+POLLED = [name for name in LEFT if name.startswith("0a5284c1")]
+"""Left by a bot with a user's token. They have claims, questions, runs and a split."""
 LEDGERS = Path(__file__).parent / "ledgers"
 """What each release itself told of them: its ``ecos status --json``, and ``told.py`` run in a checkout of it."""
 
@@ -59,6 +70,49 @@ def data(left: str, tmp_path: Path) -> Path:
     return tmp_path / LEFT[left]
 
 
+def find_losses(then: Any, now: Any, path: str = "") -> Iterator[str]:
+    """Describe each value of the JSON ``then`` that ``now`` lacks or has changed. New fields are no loss."""
+    if isinstance(then, dict) and isinstance(now, dict) and then:
+        for name, value in then.items():
+            yield from find_losses(value, now.get(name, "missing"), f"{path}.{name}")
+    elif isinstance(then, list) and isinstance(now, list) and len(then) == len(now):
+        for index, value in enumerate(then):
+            yield from find_losses(value, now[index], f"{path}[{index}]")
+    elif then != now:
+        yield f"{path}: {then} became {now}"
+
+
+def query_file(file: Path, sql: str, *values: object) -> list[Any]:
+    with closing(sqlite3.connect(file)) as store:
+        return store.execute(sql, values).fetchall()
+
+
+def parse_state(saved: bytes) -> Any:
+    """Return the state in a snapshot as JSON, with the features' tables by name."""
+    state = json.loads(saved)["state"]
+    return state | {"tables": {table["kind"]: table for table in state["tables"]}}
+
+
+@pytest.mark.parametrize("left", POLLED)
+def test_log_folds_to_all_that_the_release_had_in_its_snapshot(data: Path) -> None:
+    ((saved,),) = query_file(data / "ledger.sqlite", "SELECT blob FROM snapshots")
+    with LedgerReader(data / "ledger.sqlite") as history:
+        folded = snapshot.save(recover(history))
+
+    assert list(find_losses(parse_state(saved), parse_state(folded))) == []
+
+
+@pytest.mark.parametrize("left", POLLED)
+def test_texts_that_the_release_posted_as_the_user_are_still_known_as_its_own(data: Path) -> None:
+    texts = query_file(data / "ledger.sqlite", "SELECT * FROM texts")
+    seals = [seal for row in texts if (seal := seal_in(row[2].decode()))]
+    own_writes = journal.Journal(partial(query_file, data / "own-writes.sqlite"), b"another key")
+
+    assert own_writes.key == bytes(32)
+    assert seals
+    assert all(seal.intact and own_writes.holder(seal.mac) for seal in seals)
+
+
 async def test_the_terminal_reads_it_whole(left: str, data: Path) -> None:
     """Fields that a later version added are no difference."""
     environment = {"ECOS_DATA_DIR": str(data)}
@@ -69,7 +123,7 @@ async def test_the_terminal_reads_it_whole(left: str, data: Path) -> None:
     followed = (LEDGERS / f"{left}.txt").read_text("utf-8").count("\nsection of ")
 
     assert verified[:2] == (0, f"{then['applied']} entries, all intact\n")
-    assert {name: now.get(name, "missing") for name in then} == then
+    assert list(find_losses(then, now)) == []
     assert drafts[1].count(" is kept up to date ") == followed
 
 
@@ -107,8 +161,7 @@ async def test_a_bot_goes_on_with_it(data: Path, observer: Observer | None) -> N
 def events_in(data: Path) -> list[tuple[int, int, str]]:
     if not (data / "events.sqlite").exists():
         return []
-    with closing(sqlite3.connect(data / "events.sqlite")) as store:
-        return store.execute("SELECT idx, nth, id FROM events ORDER BY idx, nth").fetchall()
+    return query_file(data / "events.sqlite", "SELECT idx, nth, id FROM events ORDER BY idx, nth")
 
 
 @pytest.mark.long

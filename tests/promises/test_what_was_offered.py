@@ -7,6 +7,7 @@ import inspect
 import json
 import os
 import re
+import tomllib
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -21,15 +22,19 @@ from prometheus_client import CollectorRegistry, generate_latest
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus
 
+from bot.cli import main
 from bot.cli.main import ecos
 from bot.cluster.group.status import GroupMeters, GroupStatus
 from bot.cluster.mesh.mesh import PROTOCOL
 from bot.cluster.untrusted.status import DropMeters
 from bot.commands.catalogue import catalogue
-from bot.config import agents, profiles
+from bot.config import agent_rules, agents, profiles
 from bot.config.file_keys import KEYS
+from bot.config.policy import _SELECT
 from bot.config.variables import VARIABLES
+from bot.dashboard.actions import ACTIONS
 from bot.dashboard.web import all_pages
+from bot.github.own.seal import seal_in
 from bot.lab.demo.demo_report import NO_BOOKS, ChaosResult, DemoReport
 from bot.lab.sandbox.stories.story import load_story
 from bot.log import schema
@@ -39,6 +44,8 @@ from bot.messaging.jsonrpc import NO_METHOD
 from bot.operations import OPERATIONS
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
+from bot.runner.agents import profiles as runner_profiles
+from bot.runner.parts import Event, Parts
 from bot.running import Running
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
@@ -118,7 +125,12 @@ def _syntax(usage: str) -> tuple[set[str], set[str]]:
 def policy(line: str) -> bool:
     """``agents  repositories as``: a key, and those of its rows."""
     key, *fields = line.split()
-    known = {"agents": agents.FIELDS, "people": profiles.FIELDS}.get(key, ())
+    known = {
+        "agents": agents.FIELDS,
+        "people": profiles.FIELDS,
+        "select": _SELECT,
+        "agent_rules": agent_rules.FIELDS,
+    }.get(key, ())
     return key in KEYS[FileKind.SERVER] and {*fields} <= {*known}
 
 
@@ -221,7 +233,13 @@ class Live:
         """The fields of the JSON object that a command prints; none for a command that is not known here."""
         calm = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0)
         match asked.replace("ITEM", "WAZAA#29").split()[1:]:
-            case ["status" | "why", *_] as words:
+            case ["run", "--json"]:
+                return _fields(Event)[0]
+            case ["scan", "--json"]:
+                return await self._scan_fields()
+            case ["demo", *_, "--poll"] as words:
+                return {*json.loads((await run({}, *words, "--port", "0"))[1])}
+            case ["status" | "why" | "doctor" | "run", *_] as words:
                 return {*json.loads((await run(self.life.environment, *words))[1])}
             case ["demo", "--once", "--json"]:
                 return {*json.loads(calm.as_json(0))}
@@ -231,7 +249,22 @@ class Live:
             case ["demo", "--once", "--json", *more]:
                 return OF_DEMOS.get(" ".join(more), set())
             case _:
-                return set()
+                return read_recorded_fields(asked)
+
+    async def _scan_fields(self) -> set[str]:
+        """Scan a public repository into a folder of its own, and return the fields of the result."""
+        environment = {
+            "ECOS_GITHUB_API_URL": self.life.box.api_url,
+            "ECOS_DATA_DIR": f"{self.life.settings().data_dir}-scan",
+        }
+        return {*json.loads((await run(environment, "scan", "gerivdb/WAZAA", "--json"))[1])}
+
+
+def read_recorded_fields(asked: str) -> set[str]:
+    """Return a command's JSON fields from ``surface/``, which its own test compares with a running bot."""
+    recorded = (Path(__file__).parent / "surface/json.txt").read_text("utf-8")
+    pattern = re.escape(asked).replace("ITEM", r"\w+#\d+")
+    return {*re.findall(rf"(?m)^{pattern} \(exit \d\) (?:\[\])?\.(\w+)$", recorded)}
 
 
 @asynccontextmanager
@@ -272,6 +305,40 @@ def story(line: str) -> bool:
     return line == "every key, act and expectation of docs/story.md" and bool(load_story(STORY))
 
 
+def has_form(line: str) -> bool:
+    """Whether the dashboard takes a form such as ``POST /actions/stop``."""
+    return line.removeprefix("POST ") in ACTIONS
+
+
+def has_profile_names(line: str) -> bool:
+    """Whether profiles have a key, as in ``limits  slots``, or the names of a list, as in ``shipped: aider``."""
+    topic, _, names = line.replace(": ", "  ").partition("  ")
+    known = dict.fromkeys((*runner_profiles._KEYS, "extends"), ()) | {
+        "limits": runner_profiles.LIMITS,
+        "placeholders": runner_profiles.PLACEHOLDERS,
+        "shipped": runner_profiles.load_profiles(runner_profiles._SHIPPED, {}),
+        "the agent gets": re.findall(r"ECOS_\w+", inspect.getsource(Parts.launch)),
+    }
+    return topic in known and {*names.split()} <= {*known[topic]}
+
+
+def has_programs(line: str) -> bool:
+    project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text("utf-8"))
+    return {*line.split()} <= {*project["project"]["scripts"]}
+
+
+def has_exit_codes(line: str) -> bool:
+    return line == (
+        f"{main.FINE} success, {main.FAILED} failed or refused, {main.MISUSED} usage or setting, "
+        f"{main.BROKEN} bug or log not writable, {main.INTERRUPTED} Ctrl-C"
+    )
+
+
+def is_read_as_seal(line: str) -> bool:
+    example = re.sub("DIGEST|MAC", "0a" * 10, line).replace("MILLISECONDS", "1772550300000")
+    return seal_in(example) is not None
+
+
 KINDS: dict[str, Callable[[str], bool]] = {
     "command": command,
     "variable": variable,
@@ -281,6 +348,11 @@ KINDS: dict[str, Callable[[str], bool]] = {
     "event": event,
     "format": format_,
     "story": story,
+    "form": has_form,
+    "profile": has_profile_names,
+    "program": has_programs,
+    "exit": has_exit_codes,
+    "marker": is_read_as_seal,
 }
 
 
@@ -299,7 +371,7 @@ async def offered(line: str, bot: Live | None = None) -> bool:
 def lines() -> list[str]:
     """What the releases offered, a line for each thing."""
     folder = Path(os.environ.get(CONFORMANCE, ""))
-    lists = [folder / f"offered-{release}.txt" for release in ("8268549", "72cb5ce3")]
+    lists = [folder / f"offered-{release}.txt" for release in ("8268549", "72cb5ce3", "0a5284c1")]
     for kept in lists:
         if CONFORMANCE not in os.environ or not kept.exists():
             pytest.skip(
@@ -359,6 +431,16 @@ json     ecos dance --json: links
 format   fold 1000
 format   mesh protocol 0
 story    every dance
+form     POST /actions/dance
+profile  dance
+profile  limits  slots dances
+profile  shipped: aider dancer
+profile  the agent gets: ECOS_DANCE
+program  ecos dance
+exit     3 success
+marker   <!-- ecos:by DANCE -->
+policy   select  dance
+json     ecos claim ITEM --json: ok dance
 """
 
 
