@@ -53,6 +53,10 @@ def counting_unknown(state: State) -> State:
         if any(one.provenance.right is Permission.UNKNOWN for one in record.proofs):
             values = (getattr(record, one.name) for one in fields(record))
             view.links = view.links.set(link, _Counted(*values))
+    for origin, statement in state.statements.items():
+        if statement.blockers and statement.provenance.right is Permission.UNKNOWN:
+            writer = replace(statement.provenance, right=Permission.TRIAGE)
+            view.statements = view.statements.set(origin, replace(statement, provenance=writer))
     return view
 
 

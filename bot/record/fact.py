@@ -4,7 +4,7 @@ from bot.frozen import dataclass
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import Fact as Fact  # noqa: PLC0414 modules import it from here
 from bot.record.kind import kind
-from bot.record.link import Evidence, Origin, Provenance
+from bot.record.link import Evidence, Origin, Provenance, StatedBlocker
 from bot.record.message import Message
 from bot.vocabulary import (
     FOREVER,
@@ -146,6 +146,8 @@ class EvidenceStated(Fact):
     partly: bool = False
     missing: tuple[IssueId, ...] = ()
     waits: bool = False
+    blockers: tuple[StatedBlocker, ...] = ()
+    """Its references to what its item waits for. Entries of rules before version 9 have none."""
 
 
 @dataclass(frozen=True, slots=True)

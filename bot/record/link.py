@@ -54,6 +54,17 @@ class Evidence:
 
 
 @dataclass(frozen=True, slots=True)
+class StatedBlocker:
+    """The ``words`` with which a text names something that its item waits for."""
+
+    words: Span
+    either: int = 0
+    """As in :class:`Evidence`."""
+    evidence_end: int = 0
+    """Where the words of its :class:`Evidence` end; 0 if it led to no item."""
+
+
+@dataclass(frozen=True, slots=True)
 class Provenance:
     """Who said so, and with what right; for an edited text the editor, not the author.
 

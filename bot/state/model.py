@@ -15,7 +15,7 @@ from bot.record.action import ActionId, Aspect, Restore
 from bot.record.draft import Spent
 from bot.record.fact import BodySeen
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
-from bot.record.link import Evidence, Link, Origin, Provenance
+from bot.record.link import Evidence, Link, Origin, Provenance, StatedBlocker
 from bot.record.observed import AppSeen
 from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
@@ -96,6 +96,7 @@ class Statement:
     partly: bool = False
     missing: tuple[IssueId, ...] = ()
     waits: bool = False
+    blockers: tuple[StatedBlocker, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

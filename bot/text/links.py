@@ -81,6 +81,8 @@ class Unread:
     shaped: bool = True
     meant: str | None = None
     inverse: bool = False
+    either: int = 0
+    """As in :class:`LinkStatement`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -278,7 +280,7 @@ def _of_group(
             claim = _claim(line, one, found, either)
             yield replace(claim, keyword=not place, listed=place > 0) if closing else claim
         elif waits and one.likeness >= statement.least:
-            yield Unread(*one.span, meant=one.meant)
+            yield Unread(*one.span, meant=one.meant, either=either)
         elif statement.waiting and one.likeness is Likeness.ITEM:
             yield Unread(*one.span, meant=one.meant, inverse=True)
         elif one.mention is not None:

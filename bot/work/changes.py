@@ -59,7 +59,9 @@ def changed(items: Iterable[IssueId], before: State, after: State) -> dict[Issue
 
 def _facts(item: IssueId, state: State) -> object:
     tables = [table.of(state).get(item) for table in _SPREADING]
-    return _face(item, state), tables, (item, BLOCKED_LABEL) in state.own
+    statements = (state.statements[origin] for origin in state.origins_of.get(item, ()))
+    blocking = [statement for statement in statements if statement.blockers]
+    return _face(item, state), tables, (item, BLOCKED_LABEL) in state.own, blocking
 
 
 def _face(item: IssueId, state: State) -> object:
@@ -87,6 +89,7 @@ def shape(item: IssueId, work: Work) -> object:
         (work.original(item), ending(work.original(item), state), [*near.originals]),
         (work.ancestors(item), [*work.wholes(item)], work.dropped_parents(item)),
         (work.needs(item), work.dependencies(item), work.unmet(item)),
+        ([*work.references(item)], work.unresolved(item)),
         (ENTRIES.of(state).get(item), work.entries(item), BRANCHES.of(state).get(item)),
     )
 
@@ -113,8 +116,10 @@ def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
         yield from ends
     for ends in (near.originals, near.duplicates, near.closes, near.closed_by):
         yield from ends
+    if near.duplicates:
+        yield from work.heirs(item)
     for one in work.stood_for(item):
         for waiting in work.needed_by(one):
             # Whether the parts of what waits are blocked also depends on what ``item`` belongs to.
-            yield from (waiting, *work.parts(waiting))
+            yield from (waiting, *work.heirs(waiting))
     yield from (end for link in near.unconfirmed for end in (link.source, link.target))

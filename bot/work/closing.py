@@ -10,6 +10,7 @@ from bot.state.feature_tables.claims import closed_by, is_promised
 from bot.state.model import State
 from bot.state.repo_settings import closes_issues
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.work.graph import Graph
 
 
 class Closer(Enum):
@@ -68,6 +69,15 @@ def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
         for issue, by in found.items()
         if state.links[Link(pull, Relation.CLOSES, issue)].stands
     }
+
+
+def list_issues_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:
+    """List the issues that ``pull`` is said to close, also by an author without rights. It waits for their blockers."""
+    near = graph.near(pull)
+    own = (link for link in near.unconfirmed if link.source == pull)
+    return sorted(
+        {*near.closes, *(link.target for link in own if link.relation is Relation.CLOSES)}
+    )
 
 
 def closer_by_words(issue: IssueId, work: Model) -> Closer:

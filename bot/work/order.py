@@ -15,6 +15,7 @@ from bot.work.changes import TABLES
 from bot.work.graph import reached
 from bot.work.plan import scope
 from bot.work.reasons import TAKEN, Status
+from bot.work.references import find_items_with_references
 from bot.work.status import Work, is_workable
 
 COUNTED = 100
@@ -157,7 +158,8 @@ def may_have(status: Status, items: Iterable[ItemSnapshot], work: Work) -> Itera
     if status in (Status.DONE, Status.READY):
         return items
     if status is Status.BLOCKED:
-        return (one for one in items if one.id in state.links_of)
+        stating = find_items_with_references(state)
+        return (item for item in items if item.id in state.links_of or item.id in stating)
     # Without links and rows in these tables, an issue in a usual repository is ready or done.
     special = {*state.links_of, *work.masters}.union(*(table.of(state) for table in TABLES))
     homes = state.repositories.items()

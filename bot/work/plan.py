@@ -129,7 +129,7 @@ def can_be_closed(plan: IssueId, work: Work) -> bool:
     """Whether ``plan`` is still open, although it has work, all of that is done, and nothing blocks it."""
     found = progress(plan, work)
     finished = work.is_open(plan) and 0 < found.total == found.done
-    return finished and not work.blockers(plan) and not scope(plan, work)
+    return finished and not work.is_blocked(plan) and not scope(plan, work)
 
 
 def end_of(items: tuple[IssueId, ...], work: Work) -> Status | None:

@@ -3,6 +3,7 @@
 from enum import StrEnum
 
 from bot.frozen import dataclass
+from bot.record.text import Span
 from bot.state.feature_tables.claims import Taken
 from bot.vocabulary import IssueId
 
@@ -37,6 +38,8 @@ class Why(StrEnum):
     ARCHIVED = "archived"
     WAITS = "waits"
     WAITS_FOR_DROPPED = "waits-for-dropped"
+    UNRESOLVED = "unresolved"
+    """A text names a blocker that is missing, or hidden from the viewer."""
     OPEN_PULL = "open-pull"
     SIDE_BRANCH = "side-branch"
     """Merged into a branch that has not reached the default one."""
@@ -64,6 +67,7 @@ STATUS_OF = {
     Why.ARCHIVED: Status.ON_HOLD,
     Why.WAITS: Status.BLOCKED,
     Why.WAITS_FOR_DROPPED: Status.BLOCKED,
+    Why.UNRESOLVED: Status.BLOCKED,
     Why.OPEN_PULL: Status.IN_REVIEW,
     Why.SIDE_BRANCH: Status.IN_REVIEW,
     Why.HAS_PULL: Status.IN_REVIEW,
@@ -89,6 +93,8 @@ class Reason:
     label: str = ""
     plan: IssueId | None = None
     asker: str = ""
+    quotes: tuple[Span, ...] = ()
+    """The words of people that the reason is about."""
 
 
 @dataclass(frozen=True, slots=True)

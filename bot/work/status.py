@@ -20,9 +20,15 @@ from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
-from bot.work.closing import closings
+from bot.work.closing import closings, list_issues_to_close
 from bot.work.graph import Graph, own_proofs, reached
 from bot.work.reasons import STATUS_OF, Reason, Standing, Status, Why
+from bot.work.references import (
+    BlockerReference,
+    explain_references,
+    is_text_waived,
+    read_references,
+)
 
 OUTSIDER_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
@@ -86,6 +92,7 @@ class Work(Graph):
         self.today = (now or state.recorded_at) // DAY
         self._dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
         self._unmet: dict[IssueId, tuple[Dependency, ...]] = {}
+        self._references: dict[IssueId, tuple[BlockerReference, ...]] = {}
         self._ends: dict[IssueId, Status | None] = {}
         self._standings: dict[IssueId, Standing] = {}
         self._holds: dict[RepoId, Mapping[str, str]] = {}
@@ -133,6 +140,7 @@ class Work(Graph):
         else:
             yield from self._on_hold(item)
             yield from self._blocked(item) if self.is_linked(item) else ()
+            yield from explain_references(item, self.unresolved(item))
             yield from self._under_way(item)
 
     def _on_hold(self, item: IssueId) -> Iterator[Reason]:
@@ -193,7 +201,7 @@ class Work(Graph):
             ours = self.state.own.get((item, BLOCKED_LABEL))
             if ours is not None and label_digest(ours.text or "") == label_digest(name):
                 continue
-            if name != repo_settings.label_of(self.state, item.repo) or not self.blockers(item):
+            if name != repo_settings.label_of(self.state, item.repo) or not self.is_blocked(item):
                 yield name
 
     def _outlives(self, original: IssueId, item: IssueId) -> bool:
@@ -229,6 +237,22 @@ class Work(Graph):
                 return item
             seen.add(at)
         return at
+
+    def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
+        """As in the graph, and above an ancestor that was closed as a duplicate also its original."""
+        found = super().ancestors(item)
+        for whole in (queue := [*found]):
+            original = self.original(whole)
+            if original != item and original not in found:
+                above = {original: whole, **super().ancestors(original)}
+                new = {up: below for up, below in above.items() if up != item and up not in found}
+                found = {**found, **new}
+                queue += new
+        return found
+
+    def heirs(self, item: IssueId) -> list[IssueId]:
+        """The items that inherit blockers directly from ``item``: its parts, and those of its duplicates."""
+        return [part for whole in self.stood_for(item) for part in self.parts(whole)]
 
     def dropped_parents(self, item: IssueId) -> tuple[IssueId, ...]:
         """The dropped ancestors of ``item``; none if it also belongs to a plan that is still wanted."""
@@ -292,6 +316,32 @@ class Work(Graph):
         """The :meth:`unmet` dependencies of an open item; none for a closed one."""
         return self.unmet(item) if self.is_open(item) else ()
 
+    def is_blocked(self, item: IssueId) -> bool:
+        """Whether ``item`` has a blocker, resolved or not. It may be on hold as well."""
+        return bool(self.blockers(item) or self.unresolved(item))
+
+    def unresolved(self, item: IssueId) -> list[BlockerReference]:
+        """The :meth:`references` of an open item that this viewer cannot resolve, unless they are waived."""
+        return [
+            reference
+            for reference in (self.references(item) if self.is_open(item) else ())
+            if reference.is_unresolved(self.sees)
+            and not is_text_waived(item, reference.origin, self.state)
+        ]
+
+    def references(self, item: IssueId) -> Iterator[BlockerReference]:
+        """The references to blockers of ``item`` and of its open ancestors that some viewer cannot resolve."""
+        ancestors = filter(self.is_open, self.ancestors(item)) if self.is_linked(item) else ()
+        for holder in (item, *ancestors):
+            if holder not in self._references:
+                self._references[holder] = tuple(
+                    read_references(holder, self, self._counts_as_done)
+                )
+            yield from self._references[holder]
+
+    def _counts_as_done(self, item: IssueId) -> bool:
+        return is_done(self.original(item), self.state)
+
     def unmet(self, item: IssueId) -> tuple[Dependency, ...]:
         """The dependencies of ``item`` and of its open ancestors that are neither done nor waived."""
         if (known := self._unmet.get(item)) is None:
@@ -336,9 +386,8 @@ class Work(Graph):
         """
         near = self.near(pull)
         own = [link for link in near.unconfirmed if link.source == pull]
-        closes = (link.target for link in own if link.relation is Relation.CLOSES)
         closed = {issue for issue, by in closings(pull, self).items() if by.closes}
-        for issue in sorted({*near.closes, *closes}):
+        for issue in list_issues_to_close(pull, self):
             needed = (one for one in self._inherited(issue) if one.item != pull)
             yield from ((one, issue) for one in needed if one.item not in closed)
         needs = {link.target: link for link in own if link.relation is Relation.DEPENDS_ON}
@@ -384,7 +433,7 @@ class Work(Graph):
         """The open items that ``item`` blocks, with the parts that it blocks through them."""
         waiting = {other for one in self.stood_for(item) for other in self.needed_by(one)}
         for one in [*waiting]:
-            waiting.update(reached(one, self.parts))
+            waiting.update(reached(one, self.heirs))
         return sorted(one for one in waiting if any(by.item == item for by in self.blockers(one)))
 
     def served(self, item: IssueId) -> list[IssueId]:
@@ -399,7 +448,7 @@ class Work(Graph):
 
     def obstacles(self, item: IssueId) -> tuple[Reason, ...]:
         """The reasons why ``item`` must not be closed as done."""
-        stopping = (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.OPEN_PARTS)
+        stopping = (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.UNRESOLVED, Why.OPEN_PARTS)
         return tuple(one for one in self.standing(item).reasons if one.why in stopping)
 
 

@@ -2,9 +2,11 @@
 
 from collections.abc import Callable, Iterable
 
+from bot.record.text import Span
 from bot.state.feature_tables.claims import MOST_LAPSES, Taken
+from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import IssueId, Language
+from bot.vocabulary import IssueId, Language, TextId
 from bot.work.reasons import Reason, Standing, Status
 
 TEXTS = Texts(__file__)
@@ -12,6 +14,7 @@ NAMED = 3
 """The most items that one reason names."""
 
 Name = Callable[[IssueId], Markdown]
+Words = Callable[[TextId], str | None]
 
 
 def status_words(status: Status, language: Language) -> Markdown:
@@ -23,8 +26,10 @@ def taken_words(taken: Taken, language: Language) -> Markdown:
     return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MOST_LAPSES)
 
 
-def reason_words(reason: Reason, name: Name, language: Language = Language.ENGLISH) -> Markdown:
-    """Words that follow the name of the item, such as "waits for gear#1"."""
+def reason_words(
+    reason: Reason, name: Name, language: Language = Language.ENGLISH, words: Words | None = None
+) -> Markdown:
+    """Words that follow the name of the item, such as "waits for gear#1". With ``words``, it may quote people."""
     say = TEXTS[language]
     names = Markdown(", ").join(map(name, reason.items[:NAMED]))
     return say.reason(
@@ -34,20 +39,33 @@ def reason_words(reason: Reason, name: Name, language: Language = Language.ENGLI
         through=name(reason.through) if reason.through else "",
         taken=taken_words(reason.taken, language) if reason.taken else "",
         label=reason.label,
+        quotes=_quote_spans(reason.quotes, words, language) if words else "",
         asker=reason.asker,
         plan=name(reason.plan) if reason.plan else "",
     )
 
 
+def _quote_spans(spans: Iterable[Span], words: Words, language: Language) -> Markdown:
+    """Quote the first ``spans`` as code; nothing if their texts are erased."""
+    found = ((words(span.text) or "")[span.start : span.end] for span in spans)
+    quotes = [Markdown(quoted(quote)) for quote in dict.fromkeys(found) if quote]
+    return TEXTS[language].some(names=Markdown(", ").join(quotes[:NAMED]), more=len(quotes[NAMED:]))
+
+
 def reasons_words(
-    reasons: Iterable[Reason], name: Name, language: Language = Language.ENGLISH
+    reasons: Iterable[Reason],
+    name: Name,
+    language: Language = Language.ENGLISH,
+    words: Words | None = None,
 ) -> Markdown:
     return Markdown(TEXTS[language].joint() + " ").join(
-        reason_words(one, name, language) for one in reasons
+        reason_words(one, name, language, words) for one in reasons
     )
 
 
-def as_data(standing: Standing, name: Name, key: str = "status") -> dict[str, object]:
+def as_data(
+    standing: Standing, name: Name, key: str = "status", words: Words | None = None
+) -> dict[str, object]:
     """``standing`` as JSON fields."""
-    reasons = [str(reason_words(one, name)) for one in standing.reasons]
+    reasons = [str(reason_words(one, name, words=words)) for one in standing.reasons]
     return {key: standing.status.value, "reasons": reasons}

@@ -14,6 +14,7 @@ from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.order import sort_out
 from bot.work.plan import progress, scope
 from bot.work.reasons import TAKEN, Status
+from bot.work.references import get_writing_time
 
 Pieces = tuple[tuple[IssueId, ...], ...]
 """Pieces of work, each as the items that it stands for."""
@@ -134,5 +135,8 @@ def _is_update(run: RunSnapshot, audience: Audience) -> bool:
 def _wait(item: IssueId, audience: Audience) -> Wait:
     blockers = sorted(audience.work.blockers(item), key=lambda one: one.item)
     links = audience.state.links
-    since = min(max(links[one.link].since, audience.since(one.item)) for one in blockers)
+    times = [max(links[one.link].since, audience.since(one.item)) for one in blockers]
+    unresolved = audience.work.unresolved(item)
+    times += (get_writing_time(reference.origin, audience.state) for reference in unresolved)
+    since = min(times)
     return Wait(item, tuple(one.item for one in blockers), max(since, audience.since(item)))

@@ -125,7 +125,7 @@ def _wait(wait: Wait, audience: Audience, say: Macros) -> str:
     ]
     causes = say.some(names=Markdown(", ").join(names), more=len(wait.blockers) - len(names))
     item = _item(wait.item, audience, SHORT_TITLE) + _remarks(wait.item, audience, say)
-    return f"| {item} | {causes} | {day(wait.since)} |"
+    return f"| {item} | {causes or '?'} | {day(wait.since)} |"
 
 
 def _failing(shown: RollupData, audience: Audience, say: Macros) -> str:

@@ -19,7 +19,7 @@ from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.text.entries import Outline
 from bot.text.escape import QUOTE_LIMIT
-from bot.text.links import LinkStatement
+from bot.text.links import LinkStatement, Unread
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar
 from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
@@ -38,6 +38,8 @@ class ParsedText:
     whole: bool = True
     outline: Outline | None = None
     unread: bool = False
+    unknown_blockers: tuple[Unread, ...] = ()
+    """The unread dependencies that block the text's item."""
 
     @property
     def awaited(self) -> list[Mention]:

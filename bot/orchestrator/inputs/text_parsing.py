@@ -16,6 +16,7 @@ from bot.text.markdown.reader import read as read_text
 from bot.text.outline import may_list_work, read_outline
 from bot.text.relations import Grammar
 from bot.text.sentences.lookalikes import may_refer
+from bot.text.unknown_blockers import find_unknown_blockers
 from bot.vocabulary import TextId
 
 _FOLDED = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)
@@ -84,4 +85,5 @@ def reading_of(
     outline = None if outline == Outline() else outline
     statements = read_links(document, grammar, outline, description=description)
     unread = any(not one.inverse for one in statements.unread)
-    return ParsedText(statements.claims, parse(document, grammar), whole, outline, unread)
+    unknown = tuple(find_unknown_blockers(statements.unread, content, outline))
+    return ParsedText(statements.claims, parse(document, grammar), whole, outline, unread, unknown)

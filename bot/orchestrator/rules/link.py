@@ -11,6 +11,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_of, spoken_in
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
+from bot.orchestrator.rules.blockers import note_blockers
 from bot.orchestrator.rules.entries import note_entries
 from bot.orchestrator.say.audience import other_end
 from bot.record.fact import GONE, EvidenceStated, Fact
@@ -86,6 +87,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
                     part,
                     missing,
                     waits,
+                    note_blockers(heard, evidence, where, situation.known),
                 )
             )
         if not origin.comment:

@@ -190,7 +190,7 @@ def _standing(item: IssueId, audience: Audience) -> Markdown:
     counted = found.items or item in audience.work.masters
     return TEXTS[language].standing(
         status=status_words(standing.status, language),
-        reasons=reasons_words(standing.reasons, audience.name, language),
+        reasons=reasons_words(standing.reasons, audience.name, language, audience.words),
         done=found.done,
         total=found.total if counted else 0,
     )
@@ -204,7 +204,9 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
 
 
 def _unfound(item: IssueId, audience: Audience) -> str:
-    """The notice about stated dependencies of ``item`` that its own readers cannot find."""
+    """The notice about stated dependencies of ``item`` that its own readers cannot find, if its status has none."""
+    if audience.work.unresolved(item):
+        return ""
     home = audience.state.repositories[item.repo].snapshot
     found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
     named = (one for one in found if one.words and one.cause is not Cause.LATE)

@@ -23,6 +23,7 @@ from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 from bot.work.changes import affected, changed, setting, shape, shown, touched
+from bot.work.references import find_items_with_references
 from bot.work.status import Work, for_readers
 
 PREFIX = "follow-up"
@@ -108,7 +109,10 @@ class FollowUps(FeatureWorker):
             work = for_readers(state, None, now)
             self._consulted.clear()
             kept = (item for item, _ in state.own)
-            self._dirty = dict.fromkeys((*state.links_of, *work.masters, *kept)) | self._dirty
+            stating = find_items_with_references(state)
+            self._dirty = (
+                dict.fromkeys((*state.links_of, *work.masters, *kept, *stating)) | self._dirty
+            )
 
     async def _news(self, reshaped: dict[IssueId, bool], earlier: Work, work: Work) -> set[IssueId]:
         """The items that look different now. It yields after each one with many links."""
