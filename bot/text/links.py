@@ -277,7 +277,7 @@ def _of_group(
     )
     for place, one in enumerate(group.members):
         if isinstance(one, Sighting):
-            claim = _claim(line, one, found, either)
+            claim = _claim(line, one, statement.read_member(one), either)
             yield replace(claim, keyword=not place, listed=place > 0) if closing else claim
         elif waits and one.likeness >= statement.least:
             yield Unread(*one.span, meant=one.meant, either=either)

@@ -26,6 +26,7 @@ from bot.text.plan_table import table_rows
 from bot.text.relations import Grammar
 from bot.text.relations import grammar as plain_grammar
 from bot.text.roles import Named, Role, is_statement, roles
+from bot.text.sentences.above import drop_lead_ins
 from bot.text.sentences.tables import tables_of
 
 _ENTRY = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z")
@@ -104,7 +105,7 @@ class _Reader:
                 for table in tables_of([*group], self.source):
                     self._table(table)
                 continue
-            for line in group:
+            for line in drop_lead_ins(group, self.grammar):
                 self._line(line, boxed=line.start in boxed)
         self._pass_on()
         work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]

@@ -18,6 +18,7 @@ LONGEST = 5
 NEEDS = RelationWord(Relation.DEPENDS_ON)
 NEEDED = RelationWord(Relation.DEPENDS_ON, inverse=True)
 CLOSES = RelationWord(Relation.CLOSES)
+PART = RelationWord(Relation.PART_OF)
 PARTS = RelationWord(Relation.PART_OF, inverse=True)
 
 Rows = tuple[tuple[Relation, bool, str], ...]
@@ -74,7 +75,7 @@ PHRASES = _table(
             True,
             """
             needed|required|awaited by|for, blocks|block|blocking for?, blocker for|of,
-            unblocks|unblock|unblocking, holds|hold|holding up,
+            unblocks|unblock|unblocking, gates, conditionne, holds|hold|holding up,
             prerequisite|prereq|precondition of|for|to, necessaire|indispensable a|pour,
             requis|requise|attendu|attendue par|pour, bloque|bloquent|bloquant, debloque|debloquent,
             prealable|prerequis a|pour|de, need|needs this|it for
@@ -187,7 +188,7 @@ LABELS = _table(
             False,
             """
             new? parent|umbrella|master|tracking issue|ticket|epic|task?,
-            parent roadmap|story|feature|initiative|plan|tracker|project|pr, epic parente?, epic,
+            parent roadmap|story|feature|initiative|plan|tracker|project|pr|prd|spec, epic parente?, epic,
             epique, ticket|issue|tache parent|parente, epopee
             """,
         ),
@@ -216,16 +217,24 @@ VAGUE = frozenset(
 )
 """Labels that are often followed by packages, sources or plain prose. Only references count after them."""
 
-EVERYDAY = frozenset(
+CREDITING = frozenset(
     _spelt(
         """
         builds|built|based|rebased on|upon|onto top? of?, build on top of, based|built off of?,
         basee|base sur, on top of,
-        rebased this|it|pr on|onto top? of?, s appuie sur,
-        wait for|on|until|till?, need|needing|require|requiring, depending on|upon, unblocking, done|do after,
-        closed|fixed|resolved|solved by|in|via|with, implemented by|in,
-        uses|use|using|reuses, covers|cover|includes|contain|containing, moved|put|merged into
+        rebased this|it|pr on|onto top? of?, s appuie sur
         """
     )
 )
-"""Phrases that often mean something else, or give credit. They need a clear subject and a plain reference."""
+"""Phrases that often give credit. Before a link with other words they mean those words: ``based on [a remark](…)``."""
+
+EVERYDAY = CREDITING | frozenset(
+    _spelt(
+        """
+        wait for|on|until|till?, need|needing|require|requiring, depending on|upon, unblocking, done|do after,
+        closed|fixed|resolved|solved by|in|via|with, implemented by|in,
+        uses|use|using|reuses, covers|cover|includes|contain|containing, moved|put|merged into, belongs|belong to
+        """
+    )
+)
+"""Phrases that often mean something else. They need a clear subject, and a reference to a whole item."""

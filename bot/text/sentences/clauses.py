@@ -9,10 +9,11 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from bot.frozen import dataclass
-from bot.text.phrases import CLOSES, EVERYDAY, NEEDS, PARTS
+from bot.text.phrases import CLOSES, CREDITING, EVERYDAY, LABELS, NEEDS, PARTS
 from bot.text.relations import Grammar, RelationWord
 from bot.text.sentences import constructions
 from bot.text.sentences.objects import Phrase, is_whole, phrase_before
+from bot.text.sentences.parents import read_kinship
 from bot.text.sentences.subjects import Subject, clause_of, subject_of
 from bot.text.sentences.tokens import ITEM, Naming, Token
 from bot.text.sentences.word_lists import (
@@ -40,6 +41,7 @@ REACH = 40
 
 _NO_ITEM = (Naming.LOOKALIKE, Naming.ADDRESS)
 """These count as ordinary nouns, unless a phrase refers to them."""
+_WHOLE_ITEM = (Naming.PLAIN, Naming.WORDED)
 _DUPLICATES = RelationWord(Relation.DUPLICATES)
 _COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
 _CLOSING = frozenset(("closes", "fixes", "resolves", "corrige", "ferme"))
@@ -127,6 +129,9 @@ def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> St
     before, rest = sentence.before, sentence.rest
     if _is_conditional(before) or _is_retracted(before):
         return None
+    kinship = read_kinship(before, rest) if sentence.naming in _WHOLE_ITEM else None
+    if kinship is not None and not constructions.is_over(rest):
+        return Stated(kinship, words[0].begin)
     phrase = phrase_before(before, grammar)
     ordered = sentence.naming not in _NO_ITEM or not (
         ORDER.isdisjoint(before) and ORDER.isdisjoint(rest)
@@ -179,7 +184,7 @@ def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
 
 def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
     before, rest = sentence.before, sentence.rest
-    if not phrase.direct or not is_whole(before, rest, phrase):
+    if not phrase.direct or not is_whole(before, rest, phrase) or _is_cited(sentence, phrase):
         return False
     if _lists_parts(before, phrase):
         return True
@@ -189,14 +194,25 @@ def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
         return False  # it tells what was done, as often after the other was merged as before
     if before[: phrase.end] == ["as", "part", "of"] and SELF.isdisjoint(rest):
         return False  # "As part of #3, it turned out that"
-    if " ".join(before[phrase.begin : phrase.end]).removesuffix(" this") not in EVERYDAY:
+    wording = " ".join(before[phrase.begin : phrase.end]).removesuffix(" this")
+    if wording not in EVERYDAY:
         return subject is not Subject.UNCLEAR
     proposed = not _PROPOSED.isdisjoint(clause_of(before[: phrase.begin]))
     if rest[:1] == ["by"] or (proposed and before[phrase.begin] not in ("wait", "done", "do")):
         return False  # "Based on #3 by Ada", "I'd like to see this based on #3"
     if sentence.continues and not phrase.begin and not sentence.has_subject:
         return False  # "Tighter warnings; solved by #3"
-    return subject is Subject.NAMED and sentence.naming is Naming.PLAIN and not phrase.described
+    namings = (Naming.PLAIN,) if wording in CREDITING else _WHOLE_ITEM
+    return subject is Subject.NAMED and sentence.naming in namings and not phrase.described
+
+
+def _is_cited(sentence: _Sentence, phrase: Phrase) -> bool:
+    """Whether the phrase has no object, as in ``it is blocking (#3)`` or ``Sub-issues #3, #4: all closed``."""
+    wording = sentence.before[phrase.begin : phrase.end]
+    between = sentence.before[phrase.end :]
+    if phrase.word == PARTS and " ".join(wording) in LABELS and wording[-1].endswith("s"):
+        return bool(sentence.rest) and POINTERS.isdisjoint(between)
+    return wording[-1] in ("blocking", "bloquant", "gates") and between == ["("]
 
 
 def _follows_an_object(preceding: Sequence[str]) -> bool:

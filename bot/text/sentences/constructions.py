@@ -7,7 +7,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from bot.text.phrases import LABELS, LONGEST, NEEDED, NEEDS, PHRASES
+from bot.text.phrases import LABELS, LONGEST, NEEDED, NEEDS, PART, PHRASES
 from bot.text.relations import RelationWord
 from bot.text.sentences.subjects import Subject, clause_of, subject_of
 from bot.text.sentences.tokens import ITEM
@@ -34,7 +34,6 @@ class Meaning(NamedTuple):
     sure: bool
 
 
-_PART = RelationWord(Relation.PART_OF)
 _CLOSES = RelationWord(Relation.CLOSES)
 
 _NO = (
@@ -80,16 +79,16 @@ _BEFORE = (
             r"\b(?:moved|moving|put|putting|added|adding|filed|hung)(?: this(?: one| issue| ticket)?)? "
             r"(?:(?:in|into|to|under|below)\b[^,:;]* epic(?: [,(])?|under|below)$"
         ),
-        _PART,
+        PART,
     ),
-    (rf"\b{_PIECE} \d+(?: ?(?:/|of|sur) ?\d+)?(?: of| from| for| de| du)?{_KIND}$", _PART),
-    (rf"\b(?:first|second|third|last|final|next|other) {_PIECE} of{_KIND}$", _PART),
-    (rf"\b(?:an?|the|une?) (?:\w+ )?{_PIECE} (?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$", _PART),
-    (rf"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) (?:for|to|under|pour){_KIND}$", _PART),
+    (rf"\b{_PIECE} \d+(?: ?(?:/|of|sur) ?\d+)?(?: (?:of|from|for|de|du){_KIND})?$", PART),
+    (rf"\b(?:first|second|third|last|final|next|other) {_PIECE} of{_KIND}$", PART),
+    (rf"\b(?:an?|the|une?) (?:\w+ )?{_PIECE} (?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$", PART),
+    (rf"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) (?:for|to|under|pour){_KIND}$", PART),
     (r"\b(?:merge|land|ship|release) this (?:one |pr )?(?:before|avant)(?: the)?$", NEEDED),
     (
         r"\b(?:one|first|second|third|last|un|une) (?:of|des|de) (?:\w+ ){1,3}(?:of|from|for|in|de|du)$",
-        _PART,
+        PART,
     ),
     (
         (
@@ -120,7 +119,7 @@ _BEHIND = (
         ),
         NEEDED,
     ),
-    (r"is (?:the|its|our) (?:parent|epic)\b", _PART),
+    (r"is (?:the|its|our) (?:parent|epic)\b", PART),
     (r"en (?:a|ont)(?: aussi)? besoin", NEEDED),
     (r"en est un doublon", RelationWord(Relation.DUPLICATES, inverse=True)),
 )  # fmt: skip
@@ -179,7 +178,7 @@ _SOLVES = frozenset(
     ("close", "fix", "resolve", "solve", "solves", "handles", "addresses", "takes care of", "regle")
 )
 """These state the relation only if "this" follows: ``#3 handles this``."""
-_BETWEEN = ASIDE | words(") to it its comme both tous deux trois two three four known")
+_BETWEEN = ASIDE | words("( ) : - – — to it its comme both tous deux trois two three four known")
 """Words that may be between the items and what is said of them."""
 _INTENDED = words("rebase rebased rebasing merge land put ll")
 _ENDS = SOFT_ENDS - {":", "("}

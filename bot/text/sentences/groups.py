@@ -147,7 +147,6 @@ def _naming(group: Group, line: Line, source: str) -> Naming:
         return Naming.LOOKALIKE if max(likes) is Likeness.ITEM else Naming.ADDRESS
     if isinstance(first, Lookalike):
         return Naming.PLAIN
-    inside = _INSIDE.search(source, first.mention.start, first.mention.end)
-    if inside or not _BY_NAME.search(line.text, first.begin, first.end):
-        return Naming.INDIRECT
-    return Naming.PLAIN
+    if _INSIDE.search(source, first.mention.start, first.mention.end):
+        return Naming.INSIDE
+    return Naming.PLAIN if _BY_NAME.search(line.text, first.begin, first.end) else Naming.WORDED

@@ -25,7 +25,7 @@ MOST_WORDS = 40
 _SIGNS = POINTERS | QUOTES | {NEW_LINE}
 _TRAILING = (
     ASIDE | ITEM_NOUNS | ENDS | words("prs one either least l de des ces suivants suivantes")
-)
+) - {"that"}
 """Words at the end that change nothing: ``Depends on one of these issues``."""
 
 

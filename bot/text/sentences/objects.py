@@ -39,6 +39,8 @@ _LEADS = _LAST | FILLERS | SOFT_ENDS | {")"}
 """Without one of these near the items, no phrase is about them."""
 _NEEDS_NO_NOUN = (Relation.CLOSES, Relation.DUPLICATES, Relation.RELATES)
 _NO_NOUN_BEHIND = COMMON | VERBS | SOFT_ENDS | words("branch branche fix work until being landing")
+_ABOUT_AN_ITEM = TALK | words("review discussion thread")
+"""To be part of ``the #3 review`` is not to be part of the item."""
 _PARTLY = words("partly partially partiellement part partie")
 _LATER = re.compile(r"later|in (?:an? |the )?(?:follow|later|next|another|separate|future)")
 _ALMOST = words("partly partially mostly almost nearly half presque")
@@ -89,6 +91,8 @@ def is_whole(before: Sequence[str], rest: Sequence[str], phrase: Phrase) -> bool
     if len(rest) > 1 and rest[0] in PIECES and rest[1].isdigit():
         return False
     if phrase.word.relation is Relation.CLOSES and _is_unfinished(before[: phrase.begin], rest):
+        return False
+    if phrase.word.relation is Relation.PART_OF and not _ABOUT_AN_ITEM.isdisjoint(rest[:1]):
         return False
     qualifies = bool(rest) and rest[0].isalpha() and rest[0] not in _NO_NOUN_BEHIND
     return not (qualifies and before[-1] in ARTICLES)

@@ -5,15 +5,17 @@ from collections.abc import Iterator, Sequence
 
 from bot.frozen import dataclass, replace
 from bot.text.address import whole_row
-from bot.text.phrases import CLOSES, NEEDED, NEEDS
+from bot.text.phrases import CLOSES, NEEDED, NEEDS, PART, PARTS
 from bot.text.relations import Grammar
 from bot.text.roles import Role, role_at
 from bot.text.sentences.above import Over
 from bot.text.sentences.clauses import Stated, stated
-from bot.text.sentences.groups import Group, Named
+from bot.text.sentences.groups import Group, Member, Named
 from bot.text.sentences.lookalikes import Likeness
+from bot.text.sentences.parents import find_marked_parent
 from bot.text.sentences.trailers import Trailer
 from bot.text.sentences.word_lists import ITEM_KINDS, NOT, OTHERWISE, words
+from bot.vocabulary import Relation
 
 _LONGEST_NAME = 14
 """Words of an entry before its item, at most."""
@@ -37,6 +39,7 @@ _GOES_ON = re.compile(r" (?:is|was|has|are|were|have|already|merged|landed|est|a
 _PLACEHOLDER = re.compile(r"#[A-Za-z_?]*")
 _CHANGED = words("bump bumps bumped updated upgraded downgraded pinned added")
 """Words that begin an entry of a changelog."""
+_LINKING = words("by with to for of before par avec a pour de avant")
 _OPENED = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
 _NOT = re.compile(
     r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
@@ -55,6 +58,13 @@ class GroupStatement:
     least: Likeness = Likeness.ITEM
     either: int = 0
     waiting: bool = False
+    parent: Member | None = None
+    """The member that is marked as the parent: ``#1 (parent), #2``."""
+
+    def read_member(self, member: Member) -> Stated | None:
+        """Return what is said of one item of the group."""
+        cited = self.stated is None or self.stated.word.relation is Relation.RELATES
+        return Stated(PART, member.begin) if cited and member is self.parent else self.stated
 
     @property
     def closes(self) -> bool:
@@ -78,6 +88,8 @@ def statements_of(
         )
         if over is not None and not reached:
             found = _in_entry(found, named, over, grammar)
+        if not reached and (over is None or over.word is not None):
+            found = replace(found, parent=find_marked_parent(named))
         label = trailer if trailer and trailer.begin <= group.begin and not remark else None
         if label is not None and not label.inverse:
             found = _in_value(found, group, label, text)
@@ -115,7 +127,8 @@ def _weakened(found: GroupStatement, over: Over | None) -> GroupStatement:
 
 def _in_entry(found: GroupStatement, named: Named, over: Over, grammar: Grammar) -> GroupStatement:
     """What the label above says of the first items of a line, unless its own words say something else."""
-    stated = found.stated
+    # What follows a sub-issue, as in "#3: implements this", leaves it one.
+    stated = None if over.word == PARTS and named.opens else found.stated
     if over.word is None or (stated is not None and stated.word != over.word):
         return found
     if stated is not None and stated.sure:
@@ -141,7 +154,7 @@ def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
         return None
     if not OTHERWISE.isdisjoint(before[:3]) or not NOT.isdisjoint(before):
         return None
-    if over.vague and over.word == NEEDS and before[0] in _CHANGED:
+    if over.vague and over.word == NEEDS and (before[0] in _CHANGED or _is_own_label(before)):
         return False
     role = role_at(line.text, group.begin, group.end, grammar)
     if role is Role.FIRST or (role is Role.REQUIRED and over.word == NEEDS):
@@ -151,6 +164,11 @@ def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
     called = before[-1] in ITEM_KINDS or before[-1] in grammar.aliases
     apart = called or not before[-1].isalnum()
     return apart and line.depth > 0 and len(before) <= _LONGEST_NAME
+
+
+def _is_own_label(before: Sequence[str]) -> bool:
+    """Whether an entry begins with a relation that ecos does not know, such as ``Consumed by:``."""
+    return len(before) == 3 and before[1] in _LINKING and before[2] == ":"
 
 
 def _in_value(found: GroupStatement, group: Group, trailer: Trailer, text: str) -> GroupStatement:

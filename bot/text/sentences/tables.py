@@ -1,7 +1,7 @@
 """What a table says of the items in its cells: by its header, by the first cell of a row, or nothing."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from bot.text.address import whole_row
@@ -10,7 +10,10 @@ from bot.text.phrases import PARTS
 from bot.text.relations import Grammar, RelationWord
 from bot.text.sentences.labels import is_self, label
 from bot.text.sentences.tokens import ITEM, Naming, Token
-from bot.text.sentences.word_lists import SELF
+from bot.text.sentences.word_lists import SELF, words
+
+_STATUS = words("status state result statut etat resultat")
+"""Above the last column, these show that each row is about the thing in its first cell."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +55,7 @@ def noted(
         columns = list(header.values())
         parts = len(columns) > 1 and columns[0] == PARTS  # each row is about the sub-issue in it
         own = None not in columns and not parts
+        reports = any(token.word in _STATUS for token in table[0][-1].words)
         for row in table:
             over = {} if row is table[0] else header
             notes = _row(row, over, source, grammar, own=own)
@@ -59,7 +63,16 @@ def noted(
             if first is not None and over.get(column_of(first.line, source)) is not None:
                 first = None
             for note in notes:
-                yield Noted(note.cell, above) if note.cell is first else note
+                if note.cell is first:
+                    yield Noted(note.cell, above)
+                elif reports and note.word is None and not _speaks_of_this(row):
+                    yield replace(note, unclear=True)
+                else:
+                    yield note
+
+
+def _speaks_of_this(row: Sequence[Cell]) -> bool:
+    return any(token.word in SELF for cell in row for token in cell.words)
 
 
 def _row(

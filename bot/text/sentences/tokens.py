@@ -23,8 +23,10 @@ class Naming(Enum):
     """How an :data:`ITEM` is written."""
 
     PLAIN = "plain"
-    INDIRECT = "indirect"
-    """As a link with other words, or as the address of a comment or a file in it."""
+    WORDED = "worded"
+    """As a link with other words."""
+    INSIDE = "inside"
+    """As the address of a comment or a file in it."""
     LOOKALIKE = "lookalike"
     """It is only shaped like a reference."""
     ADDRESS = "address"

@@ -94,7 +94,7 @@ ITEM_KINDS = words("issue issues ticket tickets pr prs mr request epic epopee bu
 """What an item is called right before its number."""
 ENDINGS = words("merge merging landing completion fusion livraison fin sortie achevement")
 """To wait for ``the merge of #3`` is to wait for the item."""
-PIECES = words("task step phase item part point stage tache etape")
+PIECES = words("task step phase item part point stage sub row tache etape ligne")
 DETAILS = words(
     "commit commits line lines file function method test tests comment child row entry option step check code "
     "nit part "
@@ -117,7 +117,9 @@ WAITING = words(
 OTHERWISE = words(
     "enables unlocks unblocks blocks supersedes replaces complements conflicts follow followup followups downstream "
     "dependents dependants optional soft nice related parallel independent later future after context see removed "
-    "dropped previously formerly none debloque bloque remplace facultatif optionnel suite ensuite aucun aucune voir"
+    "dropped previously formerly none debloque bloque remplace facultatif optionnel suite ensuite aucun aucune voir "
+    "gates precedes followed successor successors informs affects impacts overlaps consumers "
+    "conditionne precede permet impacte affecte aval parallele connexe contexte"
 )
 """Under a heading such as "Dependencies", these words say that an entry is something else."""
 
