@@ -72,14 +72,16 @@ def test_status_counts_what_is_known(ecos: Ecos) -> None:
         *("WAZAA#29.", "(WAZAA#29),", "“WAZAA#29”", " WAZAA#29\n"),
     ],
 )
-def test_status_of_an_item_says_who_linked_it_where_with_which_words_by_what_right(
+def test_status_of_an_item_lists_its_links_and_leaves_their_proofs_to_why(
     ecos: Ecos, name: str
 ) -> None:
     told = ecos("status", name)
 
     assert told.code == 0
     assert "depends on FLUENCE#20 `Streams` · open" in told.out
-    assert "anna (admin) wrote `Depends on: FLUENCE#20` in a comment on WAZAA#29" in told.out
+    proof = "anna (admin) wrote `Depends on: FLUENCE#20` in a comment on WAZAA#29"
+    assert proof not in told.out
+    assert proof in ecos("why", name).out
 
 
 def test_status_of_an_item_as_json_carries_the_words(ecos: Ecos) -> None:
@@ -318,7 +320,7 @@ def test_people_cannot_steer_the_terminal(ecos: Ecos, folder: Path) -> None:
         " '\"login\":\"anna\"', '\"login\":\"an\\u001b[31mna\"') AS BLOB) WHERE kind = 'decided'")  # fmt: skip
     spoil(folder, "DELETE FROM snapshots")
 
-    told = ecos("status", "WAZAA#29")
+    told = ecos("why", "WAZAA#29")
 
     assert "an \\[31mna (admin) wrote" in told.out
     assert "\x1b" not in told.out

@@ -66,7 +66,7 @@ def test_a_pipe_gets_the_released_lines_first_and_then_the_progress(ecos: Ecos) 
     everything, plan = ecos("status").out, ecos("status", "docs#3").out
 
     assert re.search(r"(?s)^ecos knows .*\n  batched .*\n  as of .*\nPlans .*docs#3", everything)
-    assert re.search(r"(?s)^docs#3 `.*as of entry \d+\n\n  docs#3 .*[█░]{10}", plan)
+    assert re.search(r"(?s)^  docs#3 [^\n]*\n +[█░]{10}.*\ndocs#3 `.*as of entry \d+\n$", plan)
     assert "\x1b" not in everything + plan
 
 
@@ -84,7 +84,7 @@ def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
     }
     counts = {key: len(rows) for key, rows in work.items()}
 
-    plan = {"total": 452, "state": "open", "work": work, "indirect": True}
+    plan = {"total": 452, "activity": "live", "state": "open", "work": work, "indirect": True}
 
     screen.show_roll_up(item | counts | plan, whole=False)
 
@@ -168,7 +168,9 @@ def test_an_open_entry_is_not_done_because_a_ticked_one_has_its_words(
     plan = {"item": "acme/api#1", "url": "https://github.com/", "title": "Plan", "state": "open"}
     counts = {key: len(rows) for key, rows in work.items()}
 
-    screen.show_roll_up({**plan, **counts, "total": 2, "work": work, "indirect": False})
+    screen.show_roll_up(
+        {**plan, **counts, "total": 2, "activity": "live", "work": work, "indirect": False}
+    )
 
     rows = [line.split() for line in capsys.readouterr().out.splitlines()[-2:]]
     assert rows == [["no", "issue", "Test"], ["done", "Test"]]

@@ -19,10 +19,11 @@ from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import when
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.waits import STOPPED, waits
-from bot.record.message import StatusShown, WhyShown
+from bot.record.message import StatusShown
 from bot.state.imports import scanned
 from bot.state.repo_settings import masters
 from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
+from bot.system.terminal import program_name
 from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import progress
 from bot.work.texts import as_data
@@ -35,14 +36,17 @@ Line = tuple[str, bool]
 @click.argument("item", required=False)
 @click.option("--at", metavar="TIME", help="What ecos knew then, e.g. 2026-11-05T20:00:00Z.")
 @click.option(
-    "--all", "everything", is_flag=True, help="All work and links; without ITEM, the bot's figures."
+    "--all",
+    "everything",
+    is_flag=True,
+    help="All work and links; without ITEM, all open plans and the bot's figures.",
 )
 @json_option()
 @pass_environment
 def status_command(
     environment: Mapping[str, str], item: str | None, at: str | None, everything: bool
 ) -> None:
-    """Show all plans with their progress, or one ITEM: api#12, acme/api#12, or its URL.
+    """Show the plans by recent progress, or one ITEM: api#12, acme/api#12, or its URL.
 
     Of a plan it shows as much of the open work as fits on the screen. A pipe always gets all. It works whether the
     bot runs or not.
@@ -62,7 +66,7 @@ def status_command(
         first, *rows = _overview(overview(found.state), found, report)
         shown = (line for line, notable in rows if whole or notable)
         show("\n".join((first[0], *shown)))
-        show_plans(_report(found).plans())
+        show_plans(_report(found).plans(), unfold=everything)
 
 
 def _report(found: Opened) -> Report:
@@ -155,23 +159,19 @@ def _item_document(found: Opened, item: IssueId) -> Any:
 
 
 def _show_item(found: Opened, item: IssueId, whole: bool) -> None:
-    """A pipe gets the links first, and a terminal the roll-up."""
+    """Print the roll-up of a plan, then the status and links. Their proofs are left to ``ecos why``."""
     row, audience = _row(found, item), found.audience()
     is_plan = bool(row.seen) and (
         item in masters(found.state) or bool(progress(item, audience.work).pieces)
     )
-    if on_terminal() and is_plan:
+    if is_plan:
         show_roll_up(_report(found).roll_up(item), whole=whole)
         if not whole:
             return
         show("")
-    sources = (WhyShown(item),) if row.links and whole else ()
-    show_markdown(replies.reply((StatusShown(item), *sources), audience))
+    show_markdown(replies.reply((StatusShown(item),), audience))
     if whole:
         show("\n".join(("", *_rest(row, found))))
-    if is_plan and not on_terminal():
-        show("")
-        show_roll_up(_report(found).roll_up(item))
 
 
 def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
@@ -184,6 +184,8 @@ def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
     if row.comment:
         yield f"my comment here is {row.comment}"
     name = ref_of(found.state, row.item) or row.item
+    if row.links:
+        yield f"who linked what, and where: {program_name()} why '{name}'"
     changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
     yield f"{name}, {changed}; as of entry {found.state.applied}"
 

@@ -16,6 +16,7 @@ from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
+from bot.work.activity import PlanActivity, assess_activity, order_plans
 from bot.work.order import Ranked, open_items, sort_out
 from bot.work.reasons import Status
 from bot.work.texts import as_data
@@ -68,10 +69,11 @@ class Report:
         }
 
     def plans(self) -> list[Data]:
-        """The open ones first, and of those the newest."""
+        """Return all plans, the live ones first, by recent progress."""
         state = self._state
         plans = (one for one in masters(state) if one.repo in self._repos and one in state.items)
-        return [self._plan(one) for one in sorted(plans, key=self._newest)]
+        activities = {plan: assess_activity(plan, self._audience.work) for plan in plans}
+        return [self._plan(plan, activities[plan]) for plan in order_plans(activities)]
 
     def everything(self) -> Data:
         """Each item and each link, closed ones included."""
@@ -91,7 +93,8 @@ class Report:
             "done": [*self._ended(shown.ended(Status.DONE)), *({"title": one} for one in ticked)],
             "dropped": self._ended(shown.ended(Status.DROPPED)),
         }
-        return self._plan(item) | {"work": work, "indirect": shown.indirect}
+        activity = assess_activity(item, self._audience.work)
+        return self._plan(item, activity) | {"work": work, "indirect": shown.indirect}
 
     def _links(self) -> list[Link]:
         return sorted(
@@ -121,8 +124,13 @@ class Report:
             "confirmed": self._state.links[link].confirmed,
         }
 
-    def _plan(self, item: IssueId) -> Data:
-        return self._item(item) | PlanSummary(item, self._audience).counts()
+    def _plan(self, item: IssueId, activity: PlanActivity) -> Data:
+        return {
+            **self._item(item),
+            **PlanSummary(item, self._audience).counts(),
+            "activity": activity.liveness.value,
+            "last_progress": day(activity.progressed_at) if activity.progressed_at else None,
+        }
 
     def _ranked(self, one: Ranked) -> Data:
         active = day(self._state.items[one.item].updated_at)

@@ -12,10 +12,13 @@ from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console, print_table
 from bot.cli.scan.report import Data
 from bot.system.terminal import program_name
+from bot.work.activity import Liveness
 
 Row = tuple[str | Text, ...]
 PLANS, BLOCKED, READY = 12, 3, 5
 BAR = 10
+FOLDED_NAMES = 3
+"""So many of the dormant plans are named in their line, and of the empty ones."""
 _GROUPS = (
     *(("waiting", "blocked"), ("in_progress", "in progress"), ("on_hold", "on hold")),
     *(("ready", "ready"), ("tasks", "without an issue"), ("dropped", "dropped")),
@@ -54,18 +57,42 @@ def show_screen(data: Data) -> None:
     _print(partial(_lines, data))
 
 
-def show_plans(plans: list[Data]) -> None:
-    """All that are open."""
-    open_ = [one for one in plans if one["state"] == "open"]
-    if not (on_terminal() and open_):
-        _print(partial(_plans, plans, len(plans)))
+def show_plans(plans: list[Data], *, unfold: bool) -> None:
+    """Print the open plans. Dormant and empty ones share one line, unless ``unfold``."""
+    listed = _select_plans(plans, unfold=unfold)
+    if not (on_terminal() and listed):
+        _print(partial(_plans, plans, len(plans), unfold=unfold))
         return
     rows = [
-        (_linked(one), one["title"], _bar(one), *(str(one[key] or "") for key in _OPEN))
-        for one in open_
+        (
+            _linked(plan),
+            plan["title"],
+            _bar(plan) + (" dormant" if plan["activity"] == Liveness.DORMANT else ""),
+            *(str(plan[key] or "") for key in _OPEN),
+        )
+        for plan in listed
     ]
     show("")
     print_table(("item", "title", "done", *_OPEN.values()), rows)
+    if not unfold and (folded := _fold_idle_plans(plans)):
+        show_note(folded, err=False)
+
+
+def _select_plans(plans: list[Data], *, unfold: bool) -> list[Data]:
+    """Return the plans that get a row of their own."""
+    if unfold:
+        return [plan for plan in plans if plan["state"] == "open"]
+    return [plan for plan in plans if plan["activity"] == Liveness.LIVE]
+
+
+def _fold_idle_plans(plans: list[Data]) -> str:
+    """Return the line that stands for all dormant and empty plans, if there are any."""
+    groups = []
+    for kind in (Liveness.DORMANT, Liveness.EMPTY):
+        if names := [_short(plan["item"]) for plan in plans if plan["activity"] == kind]:
+            more = ", …" if names[FOLDED_NAMES:] else ""
+            groups.append(f"{len(names)} {kind} ({', '.join(names[:FOLDED_NAMES])}{more})")
+    return f"{', '.join(groups)}: see `{program_name()} status --all`" if groups else ""
 
 
 def show_roll_up(plan: Data, *, whole: bool = True) -> None:
@@ -154,7 +181,9 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
         yield _address(one, f"{one['why']}, last active {one['active']}")
 
 
-def _plans(plans: list[Data], most: int, width: int | None) -> Iterator[Text]:
+def _plans(
+    plans: list[Data], most: int, width: int | None, *, unfold: bool = False
+) -> Iterator[Text]:
     open_ = [one for one in plans if one["state"] == "open"]
     none = (
         "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic"
@@ -162,10 +191,13 @@ def _plans(plans: list[Data], most: int, width: int | None) -> Iterator[Text]:
     yield _heading(
         "Plans", f"{len(open_)} open, {len(plans) - len(open_)} closed" if plans else none
     )
-    for one in open_[:most]:
-        yield from _plan(one, width)
-    if open_[most:]:
-        yield Text(f"  … and {len(open_) - most} more: --web and --json have all", "dim")
+    listed = _select_plans(plans, unfold=unfold)
+    for plan in listed[:most]:
+        yield from _plan(plan, width)
+    if listed[most:]:
+        yield Text(f"  … and {len(listed) - most} more: --web and --json have all", "dim")
+    if not unfold and (folded := _fold_idle_plans(plans)):
+        yield Text(f"  {folded}", "dim")
 
 
 def _plan(plan: Data, width: int | None) -> Iterator[Text]:
@@ -177,6 +209,8 @@ def _progress(plan: Data) -> Text:
     done, total = plan["done"], plan["total"]
     parts = [f"{done} of {total} done" if total else "no work is linked yet"]
     parts += [f"{plan[key]} {words}" for key, words in _GROUPS if plan[key]]
+    if plan["activity"] == Liveness.DORMANT:
+        parts.append("dormant")
     parts += [] if plan["state"] == "open" else [plan["state"]]
     return _bar(plan, " · ".join(parts))
 

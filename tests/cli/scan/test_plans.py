@@ -28,10 +28,13 @@ def test_plans_are_found_by_sub_issues_lists_and_labels(run: Shell, hub: Hub) ->
 
 
 def test_the_screen(run: Shell, hub: Hub) -> None:
+    assert "\n  1 dormant (api#1): see `ecos status --all`\n" in run("scan", "octo").out
+    hub.act(acts.OpenPull("anna", API, "Migrate", "Fixes #4"))
+
     told = run("scan", "octo")
 
     assert (told.code, told.err) == (0, "")
-    assert "octo/api, octo/lib, octo/web: 14 issues and pull requests, 13 open" in told.out
+    assert "octo/api, octo/lib, octo/web: 15 issues and pull requests, 14 open" in told.out
     assert "  api#1  Release\n    ░░░░░░░░░░ 0 of 7 done · 2 blocked" in told.out
     assert "https://github.com/octo/lib/issues/1" in told.out.partition("Ready to start")[2]
     assert "  api#3  Endpoint\n    waits for lib#1  " in told.out.partition("Blocked")[2]
