@@ -33,6 +33,7 @@ from benchmarks import (
     run,
     scan,
     sessions,
+    short_plans,
     teams,
 )
 from benchmarks.harness import machine
@@ -75,6 +76,8 @@ SIZES = {
 def main() -> int:
     if sys.argv[1:2] == ["forecast"]:
         return forecast.main(sys.argv[2:])
+    if sys.argv[1:2] == ["short-plans"]:
+        return short_plans.main(sys.argv[2:])
     said = _arguments()
     size = TINY if said.tiny else SIZES.get(said.name, FULL)
     if said.repetitions:
@@ -98,7 +101,7 @@ def main() -> int:
 
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m benchmarks", description=__doc__)
-    parser.add_argument("name", choices=BENCHMARKS, help="or: forecast GIT_DIR...")
+    parser.add_argument("name", choices=BENCHMARKS, help="or: forecast GIT_DIR..., short-plans")
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")
     parser.add_argument("--folder", type=Path, help="where ledgers are written; a real disk")

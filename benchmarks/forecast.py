@@ -15,7 +15,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 from benchmarks.harness.report import percentile, spread
-from bot.dashboard.bootstrap import TRIALS, WINDOW, Days, days_until, pace_at
+from bot.dashboard.bootstrap import TRIALS, WINDOW, Days, count_periods, days_until
 
 SIZES = (5, 10, 20, 50, 100)
 STARTS = 25
@@ -49,9 +49,9 @@ def merge_days(git_dir: Path) -> list[int]:
 
 
 def shipped(known: list[int], today: int, size: int, weeks: int | None = None) -> Days | None:
-    """With ``weeks``, as for a master issue of that age."""
+    """The forecast that counts in weeks. With ``weeks``, as for a master issue of that age."""
     recent = known[bisect_right(known, today - 7 * weeks) :] if weeks else known
-    said = days_until(size, pace_at(today, recent))
+    said = days_until(size, count_periods(today, recent))
     return said if isinstance(said, Days) else None
 
 

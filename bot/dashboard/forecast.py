@@ -7,19 +7,19 @@ that of the last change to its text, and people who begin with ecos link many ol
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
-from functools import lru_cache, partial
+from functools import lru_cache
 from graphlib import CycleError, TopologicalSorter
 from typing import NamedTuple
 
 from bot.dashboard.bootstrap import (
     HORIZON,
-    IDLE_WEEKS,
-    LEAST_ITEMS,
+    LEAST_DAYS,
     LEAST_WEEKS,
     WINDOW,
     Days,
     Pace,
     Refusal,
+    count_periods,
     days_until,
     pace_at,
 )
@@ -27,9 +27,10 @@ from bot.dashboard.translation import Translations, message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
-from bot.work.graph import reached
-from bot.work.plan import contained, end_of, progress
+from bot.work.activity import DORMANT_WEEKS, Liveness, assess_activity, find_closed_parts_of_dropped
+from bot.work.plan import contained, end_of, has_work, progress
 from bot.work.reasons import Status
+from bot.work.status import Work
 
 Waits = dict[IssueId, dict[IssueId, bool]]
 """For each item, the open ones that it waits for: true for a blocker, false for a part."""
@@ -45,7 +46,7 @@ class Forecast:
 
     Plain text: ``summary`` is one sentence with ``p85``, or why there is none. ``details`` say what it rests on.
     ``record`` says how often earlier forecasts held, and is empty without dates. ``so_far``: the pace, if it is too
-    early for a date.
+    early for a date. ``obstacle``: in a few words, what keeps the plan from ending at any pace.
     """
 
     summary: str
@@ -56,6 +57,7 @@ class Forecast:
     past: int = 0
     held: int = 0
     so_far: str = ""
+    obstacle: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +83,13 @@ class History(NamedTuple):
         return bisect_right(self.finished, end), total
 
 
+class Chains(NamedTuple):
+    """The most items that wait for one another in turn, among the open ones and among the finished ones."""
+
+    left: int
+    finished: int
+
+
 class Past(NamedTuple):
     """A forecast from the day ``made``, that ``size`` more items would be finished by the day ``due``."""
 
@@ -104,27 +113,35 @@ def forecast(
     say = Translations(language).gettext
     if not audience.open(master):
         return Forecast(say(message("This plan is closed.")))
-    found = progress(master, audience.work)
-    direct, tasks = found.items, found.tasks
-    inside = contained(master, audience.work)
-    below = reached(master, partial(_below, master, audience))
-    # The open parts of a dropped item will not be done. Its closed parts still show the pace.
-    work = {one for one in below if one in inside or not audience.open(one)}
-    left, unticked = set(filter(audience.open, work)), sum(not task.ticked for task in tasks)
+    work = audience.work
+    inside = contained(master, work)
+    plans = [master, *(item for item in inside if _is_inner_plan(item, work))]
+    items = {item for plan in plans for item in progress(plan, work).items} - {master}
+    left = set(filter(work.is_open, items))
+    items |= find_closed_parts_of_dropped(items, work)
+    tasks = (task for plan in filter(work.is_open, plans) for task in progress(plan, work).tasks)
+    unticked = [task for task in tasks if not task.ticked]
+    required = {work.original(item) for task in unticked for item in task.requires}
+    required.update(blocker.item for blocker in work.blockers(master))
+    waits = _waits({*left, *filter(work.is_open, required)}, audience)
+    required.update(blocker.item for item in waits for blocker in work.blockers(item))
+    if dropped := [item for item in required if work.end(item) is Status.DROPPED]:
+        name = {"item": audience.short(min(dropped))}
+        return Forecast(say(_DROPPED) % name, obstacle=say(message("waits for dropped work")))
     if not left and not unticked:
         return Forecast(say(message("No work is open.")))
-    waits = _waits(left, audience)
+    if assess_activity(master, work).liveness is Liveness.DORMANT:
+        return Forecast(say(_DORMANT) % _LIMITS, obstacle=say(message("dormant")))
     try:
-        chain = _longest_chain(waits)
+        chains = Chains(_longest_chain(waits), _longest_finished_chain(items, work))
     except CycleError:
         return Forecast(say(message("No date yet: items wait for one another in a cycle.")))
-    today = (audience.now or audience.state.recorded_at) // DAY
-    counts = len(left), unticked, len(waits.keys() - left - {master})
-    history = _history(zip(work), audience)
-    result = _forecast(history, today, counts, chain, language)
+    counts = len(left), len(unticked), len(waits.keys() - inside.keys() - left - {master})
+    history = _history(zip(items), audience)
+    result = _forecast(history, work.today, counts, chains, language)
     if with_record and result.p85:
-        result = _with_record(result, history, today, language)
-    if not (deeper := work - direct):
+        result = _with_record(result, history, work.today, language)
+    if not (deeper := items - progress(master, work).items):
         return result
     note = say(_DEEPER) % {"open": len(deeper & left), "closed": len(deeper - left)}
     return replace(result, details=(*result.details, note))
@@ -156,7 +173,7 @@ def past_forecasts(history: History, today: int) -> Iterator[Past]:
         done, (closed, total) = bisect_right(history.finished, made), history.at(made)
         if not done or closed >= total:
             continue
-        pace = pace_at(made, history.finished)
+        pace = count_periods(made, history.finished)
         recent = pace.done[-WINDOW:]
         size = min(total - closed, max(1, 4 * sum(recent) // len(recent)))
         days = days_until(size, pace)
@@ -185,15 +202,8 @@ def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> Histo
     return History(*(tuple(sorted(days)) for days in lists))
 
 
-def _below(master: IssueId, audience: Audience, item: IssueId) -> set[IssueId]:
-    """The work of ``item``, open or not. Other master issues may coordinate each other."""
-    work = audience.work
-    if item != master and not work.work_of(item):
-        return set()
-    peers = (
-        work.masters - work.parts(item).keys() if item != master and item in work.masters else ()
-    )
-    return progress(item, work).items.difference(peers)
+def _is_inner_plan(item: IssueId, work: Work) -> bool:
+    return has_work(item, work) or (item in work.masters and work.is_open(item))
 
 
 def _waits(left: set[IssueId], audience: Audience) -> Waits:
@@ -217,14 +227,26 @@ def _longest_chain(waits: Waits) -> int:
     return max(lengths.values(), default=1)
 
 
+def _longest_finished_chain(items: Iterable[IssueId], work: Work) -> int:
+    """Return the most ``items`` that were finished in turn, each after one that it depends on."""
+    finished = (item for item in items if work.end(item) is Status.DONE)
+    lengths: dict[IssueId, int] = {}
+    for item in sorted(finished, key=lambda item: (work.state.since.get(item, 0), item)):
+        earlier = (lengths.get(dependency.item, 0) for dependency in work.dependencies(item))
+        lengths[item] = 1 + max(earlier, default=0)
+    return max(lengths.values(), default=0)
+
+
 @lru_cache(maxsize=1024)
 def _forecast(
-    history: History, today: int, counts: tuple[int, int, int], chain: int, language: Language
+    history: History, today: int, counts: tuple[int, int, int], chains: Chains, language: Language
 ) -> Forecast:
     """``counts``: open items, unticked tasks, and blockers outside the work."""
     say, pace = Translations(language).gettext, pace_at(today, history.finished, history.kept)
-    estimate = days_until(sum(counts), pace, chain)
-    details = tuple(say(text) % values for text, values in _basis(pace, counts, chain))
+    # Agents may finish several steps of a chain in a day, which matters if the plan takes only days.
+    steps_a_day = max(1, chains.finished / len(set(history.finished))) if pace.is_daily else 1
+    estimate = days_until(sum(counts), pace, chains.left / steps_a_day)
+    details = tuple(say(text) % values for text, values in _basis(pace, counts, chains.left))
     if isinstance(estimate, Refusal):
         reason = say(_REASONS[estimate]) % _LIMITS
         if estimate is Refusal.LITTLE_HISTORY and (so_far := _so_far(history, today, language)):
@@ -252,15 +274,19 @@ _NO_RECORD = message("This plan's past is too short to check the forecast agains
 _DEEPER = message(
     "Unlike the progress bar, this counts sub-items: %(open)s open, %(closed)s closed."
 )
+_DROPPED = message("No date: this plan waits for %(item)s, which was dropped.")
+_DORMANT = message(
+    "No date: this plan is dormant. Nothing was finished, started or added in %(idle)s weeks."
+)
 _REASONS = {
     Refusal.IDLE: message("No date yet: nothing was finished in the last %(idle)s weeks."),
     Refusal.LITTLE_HISTORY: message(
-        "No date yet: it takes %(items)s finished items, in %(weeks)s different weeks."
+        "No date yet: it takes finished items on %(days)s different days of the last %(weeks)s weeks."
     ),
     Refusal.OUTGROWN: message("No date yet: work is added at least as fast as it is finished."),
     Refusal.TOO_FAR: message("No date yet: at this pace it may take more than %(years)s years."),
 }
-_LIMITS = {"idle": IDLE_WEEKS, "items": LEAST_ITEMS, "weeks": LEAST_WEEKS, "years": HORIZON // 52}
+_LIMITS = {"idle": DORMANT_WEEKS, "days": LEAST_DAYS, "weeks": LEAST_WEEKS, "years": HORIZON // 52}
 _LEFT = (
     message("Open items: %(count)s."),
     message("Tasks without an issue: %(count)s."),
@@ -285,9 +311,12 @@ def _basis(
 ) -> Iterator[tuple[str, dict[str, int]]]:
     """Texts, with their values."""
     yield from ((text, {"count": one}) for text, one in zip(_LEFT, counts, strict=True) if one)
-    if len(done := pace.done[-WINDOW:]) > 1:
-        values = {"weeks": len(done), "done": sum(done), "added": sum(pace.added[-WINDOW:])}
-        yield message("In the last %(weeks)s weeks: %(done)s finished, %(added)s added."), values
+    window = pace.window
+    values = {"count": len(window.done), "done": sum(window.done), "added": sum(window.added)}
+    if pace.is_daily:
+        yield message("In the last %(count)s days: %(done)s finished, %(added)s added."), values
+    elif len(window.done) > 1:
+        yield message("In the last %(count)s weeks: %(done)s finished, %(added)s added."), values
     if chain > 1:
         yield message("%(count)s items must be finished one after another."), {"count": chain}
 

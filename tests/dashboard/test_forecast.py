@@ -2,11 +2,13 @@
 
 import subprocess
 from dataclasses import replace
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
 
 from benchmarks import forecast as backtest
+from benchmarks import short_plans
 from bot.dashboard.bootstrap import Days, days_until, pace_at
 from bot.dashboard.forecast import Forecast, History, forecast, past_forecasts, trend
 from bot.dashboard.view import seen_by
@@ -102,18 +104,21 @@ def test_blockers_outside_count_and_chains_take_turns() -> None:
 
 
 def test_without_a_basis_there_is_no_date() -> None:
-    assert "takes 5 finished items" in Plan(0).refusal()
-    assert Plan(3).refusal() == "Too early for a date: 6 finished in 15 days."
+    new = Plan(0)
+    new.part(opened=1)
+    assert "on 3 different days" in new.refusal()
+    assert Plan(2).refusal() == "Too early for a date: 4 finished in 8 days."
     assert Plan(1).refusal() == "Too early for a date: 2 finished in 1 day."
-    assert "takes 5 finished items" in Plan(3).said().details[-1]
+    assert "on 3 different days" in Plan(2).said().details[-1]
     plan = Plan(4)
     assert "too short" in plan.said().record
     for _ in range(200):
         plan.part()
     assert "more than 2 years" in plan.refusal()
+    plan.part(opened=1)
     for one in plan.done:  # closed, and not merged
         plan.tell(ItemObserved(replace(plan.state.items[one], kind=ItemKind.PULL_REQUEST)))
-    assert "takes 5 finished items" in plan.refusal()
+    assert "on 3 different days" in plan.refusal()
     plan.item(1, state=ItemState.CLOSED)
     assert "closed" in plan.refusal()
 
@@ -242,6 +247,75 @@ def test_idle_work_has_no_date_until_it_resumes() -> None:
     plan = Plan(0)
     for closed in range(56, 112, 2):
         plan.part(closed=closed)
+    assert plan.refusal().startswith("No date: this plan is dormant.")
+    plan.part(opened=1)
     assert plan.refusal() == "No date yet: nothing was finished in the last 8 weeks."
     plan.part(closed=55)
     assert plan.said().p85
+
+
+def plan_with_closings(*days_ago: int) -> Plan:
+    plan = Plan(0)
+    plan.done = [plan.part(closed=closed) for closed in days_ago]
+    return plan
+
+
+@pytest.mark.parametrize("long_ago", [(), (200,)])
+def test_young_plan_has_a_date_from_its_third_day_with_a_closing(long_ago: tuple[int, ...]) -> None:
+    assert plan_with_closings(*long_ago, 1, 1, 1, 0, 0, 0).refusal().startswith("Too early")
+    said = plan_with_closings(*long_ago, 2, 2, 1, 1, 0, 0).said()
+    assert said.p85 == (TODAY + 5) * DAY
+    assert "In the last 3 days: 6 finished, 0 added." in said.details
+
+
+def test_growth_delays_a_young_plan_and_forbids_a_date_only_after_two_weeks() -> None:
+    young = plan_with_closings(2, 1, 0)
+    settled = plan_with_closings(14, 1, 0)
+    for _ in range(4):
+        young.part(opened=1)
+        settled.part(opened=1)
+    assert young.weeks() == 4
+    assert "added at least as fast" in settled.refusal()
+
+
+def test_chain_of_a_young_plan_advances_as_fast_as_its_finished_part_did() -> None:
+    plan = plan_with_closings(2, 2, 1, 1, 0, 0)
+    for chain, days in ((plan.left, 10), (plan.done, 5)):
+        for earlier, later in pairwise(chain):
+            plan.link(later, Relation.DEPENDS_ON, earlier)
+        assert plan.said().p85 == (TODAY + days) * DAY
+
+
+@pytest.mark.parametrize("kind", ["steady", "weekends", "bursts", "follow-ups", "mixed"])
+def test_p85_holds_on_generated_plans_that_take_days(kind: str) -> None:
+    score = short_plans.score_forecasts(short_plans.HABITS[kind], plans=60, seed=1)
+    assert score["dated"] == score["asked"]
+    assert 0.75 <= score["p85 held"] <= 0.95
+
+
+@pytest.mark.parametrize("waiter", ["plan", "part", "outside blocker"])
+def test_plan_that_waits_for_something_dropped_names_it_and_has_no_date(waiter: str) -> None:
+    plan = Plan(4)
+    outside = plan.item(900)
+    plan.link(plan.left[0], Relation.DEPENDS_ON, outside)
+    licence = plan.item(901, state=ItemState.CLOSED)
+    waiting = {"plan": PLAN, "part": plan.left[1], "outside blocker": outside}[waiter]
+    plan.link(waiting, Relation.DEPENDS_ON, licence)
+    assert plan.said().p85
+
+    not_planned = replace(UNMARKED, marks=replace(UNMARKED.marks, not_planned=True))
+    MARKS.put(plan.state, licence, not_planned, None)
+
+    assert plan.refusal() == "No date: this plan waits for WAZAA#901, which was dropped."
+
+
+def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
+    harness = AgentHarness()
+    boxes = "- [ ] #31\n- [ ] Take the pictures\n- [ ] Read the proofs\n- [x] Choose a font"
+    inner = harness.open("anna", "WAZAA", "Manual", boxes)
+    harness.rewrite("anna", "WAZAA#29", f"- [ ] {inner}")
+    harness.flow()
+
+    said = forecast(harness.id("WAZAA#29"), Audience(harness.state, harness.history.text, ""))
+
+    assert said.details[:2] == ("Open items: 2.", "Tasks without an issue: 2.")

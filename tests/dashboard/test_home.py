@@ -99,13 +99,13 @@ def test_agents_at_work_and_an_answer() -> None:
 
 
 @pytest.mark.long
-def test_a_plan_in_which_nothing_can_start_comes_first() -> None:
+def test_a_plan_in_which_nothing_can_start_is_marked() -> None:
     harness = AgentHarness()
     plan = harness.open("anna", "WAZAA", "Second plan")
     part = harness.open("anna", "WAZAA", "Part", f"Part of {plan}")
     harness.says("anna", plan, "/ecos track")
     harness.says("anna", "WAZAA#31", "Part of #29")
-    assert names(Visitor(harness).json("/")["masters"])[0] == PLAN
+    assert "nothing can start" not in Visitor(harness).html("/")
 
     ask(harness, part, "How?")
     first = Visitor(harness).json("/")["masters"][0]

@@ -76,7 +76,7 @@ def test_the_tree_has_open_work_first_and_progress_for_each_parent(visitor: Visi
         "non prévue",
         "FLUENCE#21, abandonnée",
         "@anna",
-        "Pas encore de date",
+        "ce plan attend",
         "Terminé : 2 sur 5",
     ):
         assert words in html

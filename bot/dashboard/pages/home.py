@@ -1,4 +1,4 @@
-"""The first page: what needs a person, which agents run, and the plans, the most endangered first."""
+"""The first page: what needs a person, which agents run, and the plans, by recent progress."""
 
 import heapq
 from collections.abc import Iterable, Sequence
@@ -26,6 +26,7 @@ from bot.state.feature_tables.repairs import causes, failures, is_agents, open_r
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import HOUR, IssueId
+from bot.work.activity import PlanActivity, assess_activity, order_plans
 from bot.work.reasons import Status
 from bot.work.status import is_workable
 
@@ -111,7 +112,9 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     """Computes the plans before the signals: a renewal can pause between two plans, but not during the signals."""
     audience, state = viewer.audience, viewer.audience.state
     known = filter(audience.state_of, dict.fromkeys(masters_in_order(state)))
-    plans = {plan: _summary(plan, twin=twin) for plan in (Plan(one, viewer) for one in known)}
+    activities = {master: assess_activity(master, audience.work) for master in known}
+    ordered = (Plan(master, viewer) for master in order_plans(activities))
+    plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
     found = signals(audience, viewer.habits)
     others = brief([one for one in found if one.rule not in NEEDS])
     planned = {item for plan in plans if audience.open(plan.master) for item in plan.rollup.open}
@@ -128,7 +131,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
         **needs(viewer, found, {*threads, *pulls, *AGENT_RUNS.of(state)}, planned),
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
         "claims": _claims(viewer),
-        "masters": sorted(rows, key=_danger),
+        "masters": rows,
     }
 
 
@@ -197,9 +200,13 @@ def _review(step: Step, viewer: Viewer) -> Data:
     }
 
 
-def _summary(plan: Plan, *, twin: bool) -> Data:
+def _summary(plan: Plan, activity: PlanActivity, *, twin: bool) -> Data:
     """Only the JSON twin has the records of the forecasts."""
-    return plan.summary(forecast(plan.master, plan.audience, plan.language, with_record=twin))
+    expected = forecast(plan.master, plan.audience, plan.language, with_record=twin)
+    return plan.summary(expected) | {
+        "activity": activity.liveness.value,
+        "last_progress": day(activity.progressed_at) if activity.progressed_at else None,
+    }
 
 
 def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
@@ -215,14 +222,6 @@ def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
         return Risk.GROWING
     left = then["total"] - then["done"] - summary["tasks"]  # a checkbox has no date
     return Risk.QUIET if shown.open and left > 0 and then["done"] == summary["done"] else None
-
-
-def _danger(row: Data) -> tuple[object, ...]:
-    """After the risk, the share of open work that is blocked or on hold decides."""
-    held = row["waiting"] + row["on_hold"]
-    share = held / (held + row["in_progress"] + row["ready"] or 1)
-    finished = row["done"] == row["total"]
-    return row["item"]["state"] != "open", [*Risk, None].index(row["risk"]), finished, -share
 
 
 PAGES = (Page("/", message("Home"), "home.html", overview, menu=0),)

@@ -1,0 +1,94 @@
+"""The terminal and the dashboard order plans by recent progress, and fold dormant and empty ones."""
+
+import pytest
+
+from bot.cli.scan.report import Data, Report
+from bot.cli.scan.screen import show_plans
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import ECOSYSTEM, place, seeded_store
+
+HOME = place("FLUENCE#1").repo
+ISSUES = (
+    "title: Asleep",
+    "title: Slow",
+    "title: Busy",
+    "title: Part, body: 'Part of #1', closed: 2025-06-02",
+    "title: Part, body: 'Part of #2', closed: 2026-02-02",
+    "title: Phase, body: 'Part of #3'",
+    "title: Part, body: 'Part of #6', closed: 2026-02-20",
+    "title: Open part, body: 'Part of #1'",
+)
+
+
+@pytest.fixture
+def harness() -> AgentHarness:
+    rows = "".join(
+        f"{{number: {number}, by: anna, opened: 2025-06-01, {fields}}}, "
+        for number, fields in enumerate(ISSUES, 1)
+    )
+    story = ECOSYSTEM.replace("[{number: 20,", f"[{rows}{{number: 20,")
+    harness = AgentHarness(store=seeded_store(story))
+    for number in (3, 2, 1):
+        harness.says("anna", f"FLUENCE#{number}", "/ecos track")
+    return harness
+
+
+def report_plans(harness: AgentHarness) -> list[Data]:
+    audience = Audience(harness.state, harness.history.text, "")
+    return Report(audience, harness.state.repositories).plans()
+
+
+def test_plans_are_ordered_by_progress_at_any_depth_and_not_by_comments(
+    harness: AgentHarness,
+) -> None:
+    for plans in (report_plans(harness), Visitor(harness, "anna").json("/")["masters"]):
+        assert [(plan["activity"], plan["last_progress"]) for plan in plans[:4]] == [
+            ("live", "2026-02-20"),
+            ("live", "2026-02-02"),
+            ("dormant", "2025-06-02"),
+            ("empty", None),
+        ]
+
+
+def test_dormant_and_empty_plans_share_one_line(
+    harness: AgentHarness, capsys: pytest.CaptureFixture[str]
+) -> None:
+    show_plans(report_plans(harness), unfold=False)
+    screen = capsys.readouterr().out
+    assert "Busy" in screen
+    assert "Asleep" not in screen
+    assert "1 dormant (FLUENCE#1), 1 empty (WAZAA#29)" in screen
+
+    show_plans(report_plans(harness), unfold=True)
+    assert "Asleep" in capsys.readouterr().out
+
+    page = Visitor(harness, "anna").html("/")
+    listed, folded = page.split("<summary>1 dormant plan, 1 empty plan</summary>")
+    assert "Asleep" not in listed
+    assert "Asleep" in folded
+
+
+@pytest.mark.parametrize(
+    ("act", "place_in_list", "activity"),
+    [
+        (acts.CloseIssue("anna", HOME, 8), 0, "live"),
+        (acts.OpenPull("anna", HOME, "Mend", "Fixes #8"), 0, "live"),
+        (acts.Comment("anna", HOME, 8, "/ecos claim"), 0, "live"),
+        (acts.OpenIssue("anna", HOME, "More", "Part of #1"), 2, "live"),
+        (acts.EditIssue("anna", HOME, 1, body="- [x] Ask around"), 2, "live"),
+        (acts.Comment("anna", HOME, 8, "Any news?"), 2, "dormant"),
+        (acts.CloseIssue("anna", HOME, 8, completed=False), 2, "dormant"),
+    ],
+)
+def test_dormant_plan_wakes_only_when_work_is_finished_started_or_added(
+    harness: AgentHarness, act: acts.Act, place_in_list: int, activity: str
+) -> None:
+    harness.act(act)
+    harness.flow()
+
+    plan = report_plans(harness)[place_in_list]
+
+    assert (plan["title"], plan["activity"]) == ("Asleep", activity)
