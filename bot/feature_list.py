@@ -23,6 +23,7 @@ from bot.features.mute.feature import MUTE
 from bot.features.native.feature import NATIVE
 from bot.features.plans.feature import PLANS
 from bot.features.polling.feature import POLLING
+from bot.features.readers.feature import READERS
 from bot.features.rollup.feature import ROLLUP
 from bot.features.sessions.feature import SHARING
 from bot.features.suggestions.feature import SUGGESTIONS
@@ -55,6 +56,7 @@ FEATURES: tuple[Feature, ...] = (
     RUN_COMMENTS,
     FOLDING,
     POLLING,
+    READERS,
 )
 
 

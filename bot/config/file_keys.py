@@ -17,7 +17,16 @@ SHARED = (
     *("hold_labels", "notify_when_free", "close_issues"),
 )
 """The keys that each kind of file may have."""
-SERVER_ONLY = ("owners", "select", "trust", "adopted", "agents", "people", "agent_rules")
+SERVER_ONLY = (
+    "owners",
+    "select",
+    "trust",
+    "trust_same_readers",
+    "adopted",
+    "agents",
+    "people",
+    "agent_rules",
+)
 """These give power, so only who runs ecos may set them."""
 KEYS = {
     FileKind.SERVER: (*SERVER_ONLY, *SHARED),

@@ -44,6 +44,7 @@ def policy_in(document: Entry) -> Policy:
         masters=keys.masters(),
         words=keys.words(),
         trust=tuple(_groups(keys)),
+        trust_same_readers=bool(keys.flag("trust_same_readers")),
         blocked_label=keys.blocked_label(),
         language=keys.language() or Language.ENGLISH,
         adopted=tuple(_adopted(keys, owners)),
@@ -106,6 +107,7 @@ _LATER_KEYS = (
     *(b'"profiles":[]', b'"propose_updates":true'),
     *(b'"hold_labels":null', b'"notify_when_free":false', b'"close_issues":false'),
     b'"selection":null',
+    b'"trust_same_readers":false',
     b'"agent_rules":' + codec.dump(AgentRules()),
 )
 """With their defaults they are left out of the hash, so that older files keep theirs."""

@@ -26,6 +26,7 @@ from bot.vocabulary import (
     RepoId,
     RepoName,
     TextId,
+    UserId,
 )
 
 
@@ -170,6 +171,8 @@ class RepositoryChanged:
     source: Source
     change: RepositoryChange
     former: RepoName | None = None
+    readers: tuple[UserId, ...] | None = None
+    """Its readers, if only they changed; empty if GitHub does not show them. Then ``source`` is no news."""
 
 
 @kind("installation-changed")

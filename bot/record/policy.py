@@ -158,6 +158,8 @@ class Policy:
     close_issues: bool = False
     selection: Selection | None = None
     agent_rules: AgentRules = AgentRules()
+    trust_same_readers: bool = False
+    """Whether a personal account's private items may be named wherever every reader can read them too."""
 
 
 class FileKind(StrEnum):

@@ -80,6 +80,8 @@ class Repository:
 
     snapshot: RepositorySnapshot
     installation: InstallationId | None
+    readers: tuple[UserId, ...] = ()
+    """All who can read a private repository of a personal account, sorted; empty if they are unknown."""
 
 
 @dataclass(frozen=True, slots=True)

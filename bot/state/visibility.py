@@ -1,16 +1,25 @@
 """Which items may be named in which threads: ecos never reveals a repository to readers who cannot see it."""
 
+from collections.abc import Mapping
+from fnmatch import fnmatchcase
+
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy
-from bot.state.model import State
-from bot.vocabulary import CommentId, IssueId, RepoId, Visibility
+from bot.state.imports import is_scan
+from bot.state.model import Repository, State
+from bot.vocabulary import CommentId, IssueId, RepoId, RepoName, UserId, Visibility
 
 
-def may_name(named: RepositorySnapshot, where: RepositorySnapshot, policy: Policy) -> bool:
+def may_name(
+    named: RepositorySnapshot,
+    where: RepositorySnapshot,
+    policy: Policy,
+    repositories: Mapping[RepoId, Repository],
+) -> bool:
     """Whether an item of ``named`` may be named in a thread of ``where``.
 
     Iff it is the same repository, or ``named`` is public, or it is internal and ``where`` is internal or private in the
-    same enterprise, or one trust group of the policy holds both.
+    same enterprise, or every reader of ``where`` is known to read ``named``, or one trust group holds both.
     """
     if named.id == where.id or named.visibility is Visibility.PUBLIC:
         return True
@@ -19,10 +28,31 @@ def may_name(named: RepositorySnapshot, where: RepositorySnapshot, policy: Polic
             return True
         if named.enterprise is not None and named.enterprise == where.enterprise:
             return True
-    return any(
-        {named.name.folded(), where.name.folded()} <= {name.folded() for name in group}
-        for group in policy.trust
-    )
+    if named.owner == where.owner:
+        readers = _get_readers(where, policy, repositories)
+        if readers and set(readers).issubset(_get_readers(named, policy, repositories)):
+            return True
+    return any(is_in_group(named, group) and is_in_group(where, group) for group in policy.trust)
+
+
+def _get_readers(
+    repository: RepositorySnapshot, policy: Policy, repositories: Mapping[RepoId, Repository]
+) -> tuple[UserId, ...]:
+    """Return the readers of ``repository``; none if they are unknown or do not count."""
+    home = repositories.get(repository.id)
+    if home is None or repository.visibility is not Visibility.PRIVATE:
+        return ()
+    # `ecos init` reads them before there is a policy, and a scan writes nothing.
+    return home.readers if policy.trust_same_readers or is_scan(home.installation) else ()
+
+
+def is_in_group(repository: RepositorySnapshot, group: tuple[RepoName, ...]) -> bool:
+    """Whether a trust group holds ``repository``. A pattern matches only private ones."""
+    name = str(repository.name).casefold()
+    members = (str(member).casefold() for member in group)
+    if repository.visibility is Visibility.PRIVATE:
+        return any(fnmatchcase(name, member) for member in members)
+    return name in members
 
 
 def may_know(state: State, repo: RepoId, where: RepoId) -> bool:
@@ -30,7 +60,7 @@ def may_know(state: State, repo: RepoId, where: RepoId) -> bool:
     home, here = state.repositories.get(repo), state.repositories.get(where)
     if home is None or here is None:
         return False
-    return may_name(home.snapshot, here.snapshot, state.policy)
+    return may_name(home.snapshot, here.snapshot, state.policy, state.repositories)
 
 
 def may_link(state: State, item: IssueId, other: IssueId) -> bool:

@@ -20,7 +20,7 @@ from bot.orchestrator.inputs import command_answer, name_lookup, visibility
 from bot.orchestrator.say import audience
 from bot.record.payload import Decided
 from bot.record.policy import Policy
-from bot.vocabulary import RepoName, Visibility
+from bot.vocabulary import Permission, RepoName, Visibility
 from tests.lab.sandbox.client import START
 from tests.replica.harness import ReplicaHarness, policy, seeded_store
 from tests.replica.virtual import Course
@@ -54,10 +54,14 @@ class Open:
     namesake: bool = False
     adopted: bool = True
     said: tuple[tuple[str, int, str], ...] = field(default=())
+    personal: bool = False
+    """Whether the owner is a person, with ``trust_same_readers``. Rita never reads the hidden repository."""
 
 
 @cache
-def store_of(here: Visibility, there: Visibility, namesake: bool, secret: Secret) -> Store:
+def store_of(
+    here: Visibility, there: Visibility, namesake: bool, secret: Secret, personal: bool = False
+) -> Store:
     items = ", ".join(f"{{number: {one}, by: anna, title: {secret.title}}}" for one in secret.items)
     vault = f"""
     gerivdb/Vault:
@@ -75,8 +79,8 @@ def store_of(here: Visibility, there: Visibility, namesake: bool, secret: Secret
 name: two worlds
 ecosystem:
   app: ecos
-  owners: {{gerivdb: {{}}, partner: {{}}}}
-  users: {{anna: {{}}, tom: {{}}, rita: {{}}}}
+  owners: {{gerivdb: {{{"kind: user" if personal else ""}}}, partner: {{}}}}
+  users: {{anna: {{}}, tom: {{}}, rita: {{}}, uma: {{}}}}
   repositories:
     gerivdb/WAZAA:
       visibility: {here}
@@ -105,6 +109,7 @@ def policy_of(opened: Open) -> Policy:
                 "master_issues": ["gerivdb/WAZAA#29", "gerivdb/WAZAA#30"]
                 + (["gerivdb/Vault#7"] if opened.hidden_master else []),
                 "trust": [["gerivdb/WAZAA", "gerivdb/Friend"]],
+                "trust_same_readers": opened.personal,
                 "blocked_label": "blocked",
             },
             "two worlds",
@@ -114,7 +119,8 @@ def policy_of(opened: Open) -> Policy:
 
 def played(opened: Open, secret: Secret) -> ReplicaHarness:
     harness = ReplicaHarness(
-        policy=policy_of(opened), store=store_of(opened.here, opened.there, opened.namesake, secret)
+        policy=policy_of(opened),
+        store=store_of(opened.here, opened.there, opened.namesake, secret, opened.personal),
     )
     start = harness.now
     for turn in range(max(len(opened.said), len(secret.doings))):
@@ -145,12 +151,14 @@ def deeds(harness: ReplicaHarness) -> list[str]:
 def asked(harness: ReplicaHarness) -> list[str]:
     """All calls that reached the open repository, in order: reads too, for they take their turn among the writes.
 
-    Left out: a text in hiding has an item fetched if the open repository is hidden from there in turn.
+    Left out: a text in hiding has an item fetched if the open repository is hidden from there in turn. And the
+    lists of collaborators, which are read in rotation.
     """
     return [
         f"{entry.method} {re.sub('comments/[0-9]+', 'comments/N', entry.path)} {entry.status}"
         for entry in harness.world.journal
         if isinstance(entry, Requested) and entry.path.startswith("/repos/gerivdb/WAZAA/")
+        if not entry.path.endswith("/collaborators")
         if (entry.at - START) % TURN < TURN // 2
         or not re.fullmatch(r"GET \S+/issues/[0-9]+", f"{entry.method} {entry.path}")
     ]
@@ -192,6 +200,9 @@ def do_in_hiding(harness: ReplicaHarness, doing: str) -> None:
                 harness.act(acts.RenameRepository("anna", HIDDEN, "Crypt"))
             case "title":
                 harness.act(acts.EditIssue("anna", HIDDEN, 7, title="Other keys"))
+            case "join" | "leave":
+                role = Permission.WRITE if doing == "join" else Permission.NONE
+                harness.act(acts.SetRole("anna", HIDDEN, "uma", role))
             case text:
                 harness.say("anna", "Vault#7", text)
     except Refusal:
@@ -219,7 +230,7 @@ IN_HIDING = (
     "Needed-By: WAZAA#29", "See WAZAA#30 and WAZAA#29", "/ecos link WAZAA#29 as depends-on",
     "/ecos link WAZAA#30 as needed-by", "/ecos unlink WAZAA#29", "/ecos status WAZAA#29",
     "Depends on Friend#1", "/ecos help", "/ecos link WAZAA#30 as depends-on from WAZAA#29",
-    "/ecos unlink WAZAA#30 from WAZAA#29",
+    "/ecos unlink WAZAA#30 from WAZAA#29", "join", "leave",
 )  # fmt: skip
 
 texts = st.lists(
@@ -238,6 +249,7 @@ opened = st.builds(
     hidden_master=st.booleans(),
     namesake=st.booleans(),
     adopted=st.booleans(),
+    personal=st.booleans(),
     said=st.lists(said, min_size=1, max_size=5).map(tuple),
 ).filter(lambda one: one.there is Visibility.PRIVATE or one.here is Visibility.PUBLIC)
 secrets = st.builds(
@@ -272,6 +284,15 @@ secrets = st.builds(
 @example(
     Open(here=Visibility.PRIVATE, said=(("anna", 29, "nothing"),)),
     Secret(doings=("Depends on gerivdb/WAZAA#29",)),
+    Secret(exists=False),
+)
+@example(
+    Open(
+        here=Visibility.PRIVATE,
+        personal=True,
+        said=(("tom", 29, "Depends on gerivdb/Vault#7"),) * 3,
+    ),
+    Secret(doings=("join", "See gerivdb/WAZAA#29", "leave")),
     Secret(exists=False),
 )
 def test_what_a_reader_sees_does_not_depend_on_what_is_hidden_from_them(

@@ -14,7 +14,7 @@ from bot.cli.checkup.dashboard import dashboard
 from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
 from bot.cli.checkup.gates import gates
 from bot.cli.checkup.group import first_start, group
-from bot.cli.checkup.policy import policy
+from bot.cli.checkup.policy import check_privacy, policy
 from bot.cli.checkup.registration import Ask, Registered, registered
 from bot.cli.checkup.runtime import before_start, messaging, runtime
 from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
@@ -119,12 +119,14 @@ def _findings(
         app = registered(ask, keyless=keyless) if asks and not way.token else None
     yield from dashboard(environment, app)
     state, grouped = None, False
+    file = environment.get("ECOS_ECOSYSTEM", "").strip()
     try:
         with opened_ledger(environment) as history:
             state, grouped = recover(history), history.meta("group") is not None and not member
             yield from machine.ledger(history, state)
             yield from _service(state, report, app)
             yield from _report(state, history, report, running=running)
+            yield from check_privacy(state, history, file)
     except (Misconfigured, Outage) as error:
         yield wrong("ledger", str(error))
     yield from machine.files(environment)
@@ -140,7 +142,6 @@ def _findings(
         there = "deliveries, webhook, installations, policy and crews"
         yield skip("executor", f"run `ecos doctor` there for {there}")
         return
-    file = environment.get("ECOS_ECOSYSTEM", "").strip()
     found = policy(state or State(), file, running=running, grouped=grouped, app=app)
     yield from _problems(found) if fault or state is None else found
     yield from () if fault else crews(environment, state, wall_clock())
@@ -189,6 +190,8 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
                     "scan", "only a part was read; `ecos scan` of the repositories reads all"
                 )
             yield from machine.ledger(history, state)
+            if file := environment.get("ECOS_ECOSYSTEM", "").strip():
+                yield from check_privacy(state, history, file)
     except (Misconfigured, Outage) as error:
         yield wrong("log", str(error))
     yield from machine.files(environment)

@@ -1,12 +1,15 @@
 """Compares the policy file with the log: owners without ecos, and names that ecos does not know."""
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from bot.cli.checkup.finding import Finding, ok, skip, warn, wrong
+from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.registration import Registered
 from bot.config.policy import check_change, doubts, losses, policy_hash, read_policy
 from bot.errors import Misconfigured
+from bot.log.history import Reading
 from bot.state.imports import is_of_token
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef
@@ -55,6 +58,17 @@ def policy(
         yield _master(ref, state)
     for what, problem in mistaken_files(state):
         yield warn(what, problem)
+
+
+def check_privacy(state: State, history: Reading, file: str) -> Iterator[Finding]:
+    """Warn of hidden links and of public trust under the policy in ``file``, or else the one in force."""
+    written = None
+    with suppress(Misconfigured):  # `policy` reports that
+        written = read_policy(Path(file)) if file else None
+    if written is not None and policy_hash(written) == state.policy_hash:
+        written = None  # the one in force has followed renames
+    for warning in list_privacy_warnings(state, history.text, written):
+        yield warn("privacy", warning)
 
 
 def _owners(owners: Sequence[str], state: State, app: Registered | None) -> Iterator[Finding]:

@@ -15,6 +15,7 @@ from bot.cli.init import files
 from bot.cli.init.files import Answers
 from bot.cli.init.masters import ALL, NONE, Plans
 from bot.cli.init.preview import Preview, preview
+from bot.cli.init.privacy import explain_privacy, list_organizations
 from bot.cli.output.formatting import counted, show, show_result, wants_json
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import Reader, problem_of, scan_environment
@@ -95,6 +96,7 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
     options, environment = Options(**chosen), scan_environment(terminal)
     selection, file = options.selection(), _file(options, terminal, environment)
     reader = Reader.of(terminal, read_settings({**environment, POLICY: ""}, complete=False))
+    reader = replace(reader, reads_collaborators=True)
     login = _login(reader, options)
 
     def wanted(repository: Found) -> bool:
@@ -107,16 +109,26 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
         with reader.opened(folder) as ledger:
             plans = Plans(ledger, session.repos)
             show("\n".join(_scanned(session, plans)))
-            answers = Answers(_logins(session), selection, _masters(options, plans))
+            answers = Answers(
+                _logins(session),
+                selection,
+                _masters(options, plans),
+                organizations=list_organizations(session),
+            )
             writes = preview(session, ledger, answers)
-    show("\n".join(("", *writes.lines(login), "")))
+            privacy = [*explain_privacy(session, ledger, answers)]
+    show("\n".join(("", *privacy, *writes.lines(login), "")))
     asks = options.adopt is None and not options.yes
     adopt = click.confirm("Adopt ecos now?", err=wants_json()) if asks else options.adopt
     answers = replace(answers, adopted=bool(adopt))
     warnings = _losses(file, answers)
     files.write(file, answers, reader.settings)
     paths = {"file": file, "settings_file": settings_in(reader.settings.data_dir)}
-    result = _result(answers, session, plans, writes) | paths | {"warnings": warnings}
+    result = (
+        _result(answers, session, plans, writes)
+        | paths
+        | {"warnings": warnings, "privacy": privacy}
+    )
     show_result(result, _next(answers, file, terminal.environment, warnings))
 
 

@@ -38,6 +38,8 @@ master_issues:{masters}
 # Without this, it posts only the roll-up of the first master issue, and answers commands.
 {adopted}
 
+{privacy}
+
 checks: observe           # gate holds back a pull request until what it depends on is done
 close_issues: false       # true closes what a merged pull request fixes in words that GitHub misses
 notify_when_free: false   # true comments on an issue when nothing blocks it any more
@@ -55,6 +57,13 @@ agent_rules:
   check_pull_request: true  # `done` refuses a pull request that closes only other issues
   publish_done_note: true   # the note of `done` is posted on the issue, also in a public repository
 """
+_SAME_READERS = """\
+# An item of a personal account's private repository may be named in another one whose readers can all read it too.
+# A collaborator whom you add later can read what ecos wrote until then, also in the history of edits.
+trust_same_readers: true"""
+_TRUST = """\
+# An organization's private repositories do not name each other's items. With this line they do, whoever reads them.
+# {line}"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,11 +74,24 @@ class Answers:
     selection: Selection
     masters: tuple[IssueRef, ...] = ()
     adopted: bool = False
+    organizations: tuple[str, ...] = ()
+    """The owners that are no personal accounts."""
+
+    def format_trust_line(self) -> str:
+        """Format the line that joins the private repositories of each organization."""
+        return f"trust: [{', '.join(f'[{owner}/*]' for owner in self.organizations)}]"
+
+    def _format_privacy(self) -> Iterator[str]:
+        if set(self.owners) - set(self.organizations):
+            yield _SAME_READERS
+        if self.organizations:
+            yield _TRUST.format(line=self.format_trust_line())
 
     def text(self) -> str:
         owners = _list(self.owners)
         return _TEMPLATE.format(
             owners=owners,
+            privacy="\n".join(self._format_privacy()),
             selection="\n".join(f"  {line}" for line in _selection(self.selection)),
             masters="".join(f"\n  - {master}" for master in self.masters) or " []",
             adopted=f"{'' if self.adopted else '# '}adopted: {owners}",

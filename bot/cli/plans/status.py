@@ -5,6 +5,7 @@ from typing import Any
 
 import click
 
+from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.policy import mistaken_files
 from bot.cli.client.ledger import Opened, opened
 from bot.cli.client.service import as_whom, bot_report, how_far, served, unserved
@@ -79,6 +80,7 @@ def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
         "unserved": unserved(found.state, report or {}),
         "waits": tuple(waits(found.state, found.history, report)),
         "polling": (report or {}).get("polling"),
+        "privacy": list_privacy_warnings(found.state, found.history.text),
         "mistakes": dict(mistaken_files(found.state)),
     }
     return _with_words(plain(overview(found.state)) | plain(more), found)
@@ -127,6 +129,8 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
     yield f"  policy      {now.policy_hash[:12] or 'none: the first owner counts'}", bool(mistakes)
     for what, problem in mistakes:
         yield f"              {what}: {problem}", True
+    for warning in list_privacy_warnings(found.state, found.history.text):
+        yield f"  privacy     {warning}", True
     stopped = report is None or report is STOPPED
     yield f"  as of       entry {now.applied}, {when(now.recorded_at)}, term {now.term}", stopped
 

@@ -10,7 +10,7 @@ from bot.cli.scan.targets import Target
 from bot.config.user_token import SIGN_IN
 from bot.errors import UserMistake
 from bot.github import reader
-from bot.github.objects import Repository, instant, parse
+from bot.github.objects import Owner, Repository, instant, parse
 from bot.github.port import Answer, Call
 from bot.github.user_token import is_read_only
 from bot.record.policy import Candidate
@@ -23,7 +23,12 @@ _ANY = InstallationId(0)
 _PAGE = (("per_page", "100"),)
 
 
+class _Owner(Owner):
+    type: object = None
+
+
 class _Repository(Repository):
+    owner: _Owner
     html_url: str | None = None
     pushed_at: datetime | None = None
     has_issues: object = None
@@ -43,6 +48,8 @@ class Found:
     unused: bool
     candidate: Candidate
     read_only: bool
+    is_personal: bool
+    """Whether its owner is a person, not an organization."""
 
 
 class Repositories:
@@ -139,4 +146,5 @@ def _found(body: object) -> Found:
         bool(repository.fork) and closed,
         repository.candidate(),
         is_read_only(body),
+        is_personal=repository.owner.type == "User",
     )

@@ -44,6 +44,7 @@ class Reader:
     settings: Settings
     token: Token
     source: str
+    reads_collaborators: bool = False
 
     @classmethod
     def of(cls, terminal: Terminal, settings: Settings) -> "Reader":
@@ -97,7 +98,9 @@ class Reader:
         self, folder: Path, targets: Sequence[Target], wanted: Callable[[Found], bool]
     ) -> Session:
         async with self._github() as github:
-            session = Session(replace(self.settings, data_dir=folder), github, wanted)
+            session = Session(
+                replace(self.settings, data_dir=folder), github, wanted, self.reads_collaborators
+            )
             with progress_bar() as (bar, task):
 
                 def shown(label: str, done: int, total: int | None) -> None:

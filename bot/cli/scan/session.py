@@ -7,6 +7,7 @@ from itertools import filterfalse
 
 from bot.cli.scan.github import Interrupted, ReadOnly
 from bot.cli.scan.plans import PlanReader
+from bot.cli.scan.readers import learn_readers
 from bot.cli.scan.replica import scanning
 from bot.cli.scan.repositories import Found, Repositories
 from bot.cli.scan.scanner import REPOSITORIES, Scanner
@@ -35,6 +36,8 @@ class Session:
     settings: Settings
     github: ReadOnly
     wanted: Callable[[Found], bool]
+    reads_collaborators: bool = False
+    selected: list[Found] = field(default_factory=list)
     left_out: list[Found] = field(default_factory=list)
     state: State = field(default_factory=State)
     repos: list[RepoId] = field(default_factory=list)
@@ -105,6 +108,9 @@ class Session:
         listed = [one for some in found.values() for one in some]
         left_out = {one.snapshot.id for one in self.left_out} - {one.snapshot.id for one in listed}
         await scanner.install(listed, [*await scanner.gone(owners), *sorted(left_out)])
+        self.selected = listed
+        if self.reads_collaborators:
+            await learn_readers(scanner, listed)
         whole = (one for target, some in found.items() if not target.number for one in some)
         self.repos = [*dict.fromkeys(one.snapshot.id for one in whole)]
         for item in [*upstream.followed(scanner.state)]:

@@ -19,7 +19,7 @@ from bot.state import places
 from bot.state.cycles import Onward, closes_cycle, onward
 from bot.state.model import Repository, State
 from bot.state.native import MIRRORED, NOT_NATIVE
-from bot.state.visibility import may_name
+from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.status import for_readers
 
@@ -83,8 +83,8 @@ def _fit(link: Link, state: State) -> bool:
         first.owner == second.owner
         and not record.is_alternative
         and (record.native.ours or not _is_closed(link, state))
-        and may_name(first, second, state.policy)
-        and may_name(second, first, state.policy)
+        and may_know(state, first.id, second.id)
+        and may_know(state, second.id, first.id)
         and not any(_is_pull_request(end, state) for end in (link.source, link.target))
         and not _waits_for_its_whole(link, state)
     )
@@ -192,13 +192,9 @@ def _steps(link: Link, state: State) -> Onward:
 
 def _seen(link: Link, state: State) -> Callable[[IssueId], bool]:
     """A test for whether the readers of both ends may know an item: hidden ones must not affect the result."""
-    wheres = [state.repositories[end.repo].snapshot for end in (link.source, link.target)]
 
     def seen(item: IssueId) -> bool:
-        home = state.repositories.get(item.repo)
-        return home is not None and all(
-            may_name(home.snapshot, where, state.policy) for where in wheres
-        )
+        return all(may_know(state, item.repo, end.repo) for end in (link.source, link.target))
 
     return seen
 

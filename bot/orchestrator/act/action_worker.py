@@ -110,6 +110,7 @@ class ActionWorker:
             self._agenda.drop(action)
             return
         try:
+            await self._check_readers(pending)
             found = await self._prepared(action, pending, me, await self._inputs(pending.action))
         except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
             park(self._context, error, "rendering a write", pending.action.item)
@@ -125,6 +126,17 @@ class ActionWorker:
                 refused = refusals.last_refusal(state, pending.action)
                 await self._write_down(action, pending, found, refused)
         self.look()
+
+    async def _check_readers(self, pending: Pending) -> None:
+        """Learn of new collaborators before the text of a due action is rendered."""
+        context = self._context
+        action = pending.action
+        if context.check_readers is None or not context.state.policy.trust_same_readers:
+            return
+        if action.item.repo not in context.state.repositories:
+            return
+        if pending.settle_at is not None or rested(action, context) <= context.now:
+            await context.check_readers(item.repo for item in (action.item, *action.threads))
 
     async def _inputs(self, action: Action) -> dict[Message, object]:
         """The sessions that a reply shows, and its searches. An unreadable session is reported, not waited for."""

@@ -340,7 +340,9 @@ class Questions:
         if not self._pads or self._where is None or not self._is_ours(name):
             return False
         found = self._repository(name)
-        return found is None or not may_name(found, self._where, self._state.policy)
+        return found is None or not may_name(
+            found, self._where, self._state.policy, self._state.repositories
+        )
 
     def _is_unserved(self, name: RepoName) -> bool:
         if not self._inputs.fetches and self._is_ours(name):

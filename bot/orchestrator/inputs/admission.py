@@ -52,8 +52,8 @@ def awaits_survey(inbound: Inbound, state: State) -> bool:
 
 def reselects(inbound: Inbound, state: State) -> bool:
     """Whether a survey may select other repositories after ``inbound``."""
-    changed = state.policy.selection is not None and isinstance(inbound, RepositoryChanged)
-    return changed or awaits_survey(inbound, state)
+    changed = isinstance(inbound, RepositoryChanged) and inbound.readers is None
+    return (changed and state.policy.selection is not None) or awaits_survey(inbound, state)
 
 
 def _is_followed(inbound: Inbound, state: State) -> bool:

@@ -138,6 +138,8 @@ def item_meant(
         return none
     repository, item = found
     here = speaker.repository
-    if here and not may_name(repository.snapshot, here, situation.known.policy):
+    if here and not may_name(
+        repository.snapshot, here, situation.known.policy, situation.known.repositories
+    ):
         return none
     return item

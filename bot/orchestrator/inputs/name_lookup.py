@@ -135,7 +135,9 @@ class Names:
             return True
         repo = self._bearer(name.folded())
         known = None if repo is None else self.repositories.get(repo)
-        return known is not None and may_name(known.snapshot, self.where, self.policy)
+        return known is not None and may_name(
+            known.snapshot, self.where, self.policy, self.repositories
+        )
 
 
 def names_in(where: RepositorySnapshot | None, state: State) -> Names:

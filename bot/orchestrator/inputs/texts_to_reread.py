@@ -38,7 +38,7 @@ def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterat
         upto = Index(min(after + WINDOW, since))
         for text, index in history.texts_with(words, Index(after), upto):
             if names.search(history.text(text) or ""):
-                due = _due(text, index, state, history)
+                due = build_text_due(text, index, state, history)
                 if due is not None and due.origin.item.repo != repo:
                     yield due
         yield None
@@ -103,7 +103,7 @@ def _called(repo: RepoId, state: State) -> set[str]:
     return aliases | {name.name for name in names}
 
 
-def _due(text: TextId, index: Index, state: State, history: Reading) -> TextDue | None:
+def build_text_due(text: TextId, index: Index, state: State, history: Reading) -> TextDue | None:
     """The inbound to read ``text`` of entry ``index`` again, if it may state a link and rights can be fetched."""
     entry = history.entry(index)
     payload = codec.decode(entry.entry) if entry is not None else None

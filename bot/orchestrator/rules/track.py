@@ -36,7 +36,7 @@ from bot.record.inbound import (
     Source,
 )
 from bot.record.observed import HeadSeen, VisibilitySeen
-from bot.state.model import Repository, State
+from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
 _TURNS = (ItemChange.CLOSED, ItemChange.REOPENED)
@@ -63,6 +63,8 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             yield from _installation(inbound, situation)
         case RepositoryChanged(source, RepositoryChange.DELETED) if source.repository:
             yield RepositoryRemoved(source.repository.id)
+        case RepositoryChanged() if inbound.readers is not None:
+            pass  # its snapshot came from the state, and may be outdated by now
         case ItemDeleted():
             yield ItemRemoved(inbound.item)
         case ItemTransferred():
@@ -138,7 +140,7 @@ def _where(
     repository, installation = source.repository, source.installation
     assert repository is not None, "only news of an installation concerns no single repository"
     known = situation.known.repositories.get(repository.id)
-    same = known == Repository(repository, installation)
+    same = known and (known.snapshot, known.installation) == (repository, installation)
     if same and not reported and installation in situation.known.installations:
         return
     if known is not None and not reported:

@@ -6,7 +6,7 @@ proposed or sent.
 
 import asyncio
 from collections import deque
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
@@ -111,6 +111,8 @@ class Context:
         self.absences: deque[tuple[Instant, Instant]] = deque(maxlen=ABSENCES)
         self.behind_until = Instant(0)
         self.caught_up: Callable[[], None] = lambda: None
+        self.check_readers: Callable[[Iterable[RepoId]], Awaitable[None]] | None = None
+        """Brings the readers of repositories up to date before ecos writes there."""
         self.clock_set_back: Callable[[], None] = lambda: None
         self.broken: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.scheduler = Scheduler(lambda: self.now, self.broke)

@@ -38,7 +38,7 @@ def _may_name(state: State, where: RepositorySnapshot | None, repo: RepoId) -> b
     repository = state.repositories.get(repo)
     if repository is None:
         return False
-    return where is None or may_name(repository.snapshot, where, state.policy)
+    return where is None or may_name(repository.snapshot, where, state.policy, state.repositories)
 
 
 @dataclass(frozen=True, slots=True)

@@ -82,6 +82,8 @@ class Sentences(LogText):
                 return f"{source.sender.login} {verb} GitHub's own relation: {self.link(link)}"
             case RepositoryChanged(source, change):
                 name = source.repository.name if source.repository else "a repository"
+                if inbound.readers is not None:
+                    return f"GitHub, asked: the collaborators of {name} changed"
                 return f"{source.sender.login}: {name} {change.value}"
             case InstallationChanged(source, _, account, change, added, removed):
                 by = source.sender.login or "GitHub, asked"

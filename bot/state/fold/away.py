@@ -43,11 +43,20 @@ def call(branch: State, repository: RepositorySnapshot, other: RepoName | None) 
 
 def entrust(branch: State, policy: Policy) -> None:
     """Apply ``policy``. Its trust groups keep their repositories, even if another one gets such a name later."""
-    groups = (
-        tuple(known.snapshot.name if (known := branch.meant(name)) else name for name in group)
-        for group in policy.trust
-    )
+    groups = (tuple(_follow_rename(branch, name) for name in group) for group in policy.trust)
     branch.policy = replace(policy, trust=tuple(groups)) if policy.trust else policy
+
+
+def _follow_rename(branch: State, name: RepoName) -> RepoName:
+    """Return today's name of a trusted repository, or a pattern with today's login of its owner."""
+    if known := branch.meant(name):
+        return known.snapshot.name
+    if "*" in name.name or "?" in name.name:
+        accounts = branch.installations.values()
+        logins = {account.login for account in accounts if account.called(name.owner)}
+        if len(logins) == 1:
+            return RepoName(logins.pop(), name.name)
+    return name
 
 
 def _distrust(branch: State, name: RepoName) -> None:

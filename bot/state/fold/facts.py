@@ -130,9 +130,12 @@ def _observe_repository(
         imports.start(branch, repository.id, index)
     if installation is not None and repository.id in branch.left:
         branch.left = branch.left.delete(repository.id)
-    branch.repositories = branch.repositories.set(
-        repository.id, Repository(repository, installation)
-    )
+    home = Repository(repository, installation)
+    if known is not None and installation is not None:
+        before = known.snapshot
+        if before.owner == repository.owner and before.visibility is repository.visibility:
+            home = replace(home, readers=known.readers)
+    branch.repositories = branch.repositories.set(repository.id, home)
     away.entrust(branch, branch.policy)
     graph.bump(branch, keys.REPOSITORIES, index)
 

@@ -19,7 +19,7 @@ from bot.config.settings import read_settings
 from bot.lab.sandbox import acts
 from bot.record.policy import AgentRules, Policy, Selection
 from bot.system.private_files import write_private
-from bot.vocabulary import IssueRef
+from bot.vocabulary import IssueRef, RepoName, Visibility
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, Hub, at
 from tests.config.test_schema import schema
@@ -228,3 +228,32 @@ def test_it_goes_on_after_an_outage(run: Shell, hub: Hub) -> None:
     hub.trouble = lambda _: None
 
     assert run.json(*OCTO)["master_issues"] == ["octo/api#1"]
+
+
+@pytest.mark.parametrize("scanned", [False, True])
+def test_personal_account_gets_the_key_and_a_preview_across_private_repositories(
+    run: Shell, hub: Hub, scanned: bool
+) -> None:
+    home = RepoName("solo", "open")
+    hub.act(acts.ChangeVisibility("solo", home, Visibility.PRIVATE))
+    hub.act(acts.OpenIssue("solo", home, "Plan", "- [ ] secret#1"))
+    if scanned:
+        run.scan("solo", GH_TOKEN="ghp_solo")
+
+    result = run.json("init", "--yes", "--master", "open#2", GH_TOKEN="ghp_solo")
+
+    assert read_policy(FILE).trust_same_readers
+    assert "Private" in result["preview"]["comment"]
+    (notice,) = result["privacy"]
+    assert "history of edits" in notice
+
+
+def test_organization_with_private_repositories_is_shown_the_pattern(run: Shell, hub: Hub) -> None:
+    for repo in (API, WEB):
+        hub.act(acts.ChangeVisibility("anna", repo, Visibility.PRIVATE))
+
+    assert "`trust: [[octo/*]]`" in run(*OCTO).out
+    assert "octo/api and octo/web" in run("doctor").out
+
+    FILE.write_text(FILE.read_text("utf-8").replace("# trust:", "trust:"), "utf-8")
+    assert "octo/api and octo/web" not in run("doctor").out

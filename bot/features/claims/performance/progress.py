@@ -89,7 +89,7 @@ class Progress:
         """A change of the policy or of a repository may concern any item."""
         state = self.state
         repos = {
-            (repo, one.installation, one.snapshot.archived, one.snapshot.visibility)
+            (repo, one.installation, one.snapshot.archived, one.snapshot.visibility, one.readers)
             for repo, one in state.repositories.items()
         }
         if (setting := (state.policy_hash, masters(state), repos)) != self._setting:

@@ -1,0 +1,9 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.readers.facts import DESCRIPTION, FOLD, record_readers
+from bot.features.readers.worker import ReaderWatcher
+from bot.orchestrator.feature import Feature
+
+READERS = Feature(
+    folds=(FOLD,), sentences=(DESCRIPTION,), rules=(record_readers,), works=(ReaderWatcher,)
+)

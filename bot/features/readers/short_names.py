@@ -1,0 +1,79 @@
+"""Finds texts with a short name such as ``vault#7``, which made no link while that repository was hidden there."""
+
+import re
+from collections.abc import Iterator
+
+from bot.frozen import replace
+from bot.log.history import Reading
+from bot.orchestrator.inputs.name_lookup import names_in
+from bot.orchestrator.inputs.texts_to_reread import WINDOW, build_text_due
+from bot.record import codec
+from bot.record.inbound import TextDue
+from bot.record.link import Origin
+from bot.record.payload import Decided
+from bot.state.model import State
+from bot.state.repo_settings import all_aliases
+from bot.state.visibility import may_know
+from bot.vocabulary import Index, IssueId, RepoId, Visibility
+
+SINCE = 9
+"""The first rules version that reads such texts again."""
+_SHORT_NAME = re.compile(r"(?<![\w./-])([\w.-]{1,100})[`* \u00a0\u202f]{0,4}#([1-9][0-9]{0,9})")
+
+
+def find_short_named(text: str, where: RepoId, state: State) -> set[IssueId]:
+    """Find the items of other repositories, except public ones, that ``text`` in ``where`` calls by a short name."""
+    all_names = replace(names_in(state.repositories[where].snapshot, state), where=None)
+    items = set()
+    for word, number in _SHORT_NAME.findall(text):
+        name = all_names.meant(word.casefold())
+        home = state.meant(name) if name else None
+        if home and home.snapshot.id != where and home.snapshot.visibility is not Visibility.PUBLIC:
+            items.add(IssueId(home.snapshot.id, int(number)))
+    return items
+
+
+def find_revealed_texts(
+    before: State, state: State, history: Reading
+) -> Iterator[tuple[str, TextDue] | None]:
+    """Find the texts whose short names resolve in ``state`` and did not ``before``, each with a cause for the log.
+
+    At each ``None``, yield to other tasks.
+    """
+    known_words = {name.name for name in (*state.names, *state.former)}
+    known_words.update(row.alias.casefold() for row in all_aliases(state))
+    for after in range(0, state.applied, WINDOW):
+        upto = Index(min(after + WINDOW, state.applied))
+        for text_id, index in history.texts_with(["#"], Index(after), upto):
+            yield None
+            text = history.text(text_id) or ""
+            if known_words.isdisjoint(word.casefold() for word, _ in _SHORT_NAME.findall(text)):
+                continue
+            due = build_text_due(text_id, index, state, history)
+            if due is None or due.written_in.id not in state.repositories:
+                continue
+            where = due.written_in.id
+            revealed = sorted(
+                item.repo
+                for item in find_short_named(text, where, state) - _find_linked(due.origin, state)
+                if may_know(state, item.repo, where) and not may_know(before, item.repo, where)
+            )
+            if revealed:
+                yield f"revealed:{text_id}:{revealed[0]}", due
+
+
+def is_policy_inherited(state: State, history: Reading) -> bool:
+    """Whether an earlier release already followed this policy. An upgrade alone must make no new links."""
+    adoptions = history.by_key(state.policy_hash)
+    later = history.read(adoptions[-1].entry.index) if adoptions else ()
+    for committed in later:
+        if isinstance(payload := codec.decode(committed.entry), Decided):
+            return payload.rules < SINCE
+    return False
+
+
+def _find_linked(origin: Origin, state: State) -> set[IssueId]:
+    """Find the items that the text at ``origin`` links already."""
+    statement = state.statements.get(origin)
+    links = [evidence.link for evidence in statement.evidence] if statement else []
+    return {end for link in links for end in (link.source, link.target)}
