@@ -5,6 +5,7 @@ from datetime import UTC, datetime
 from typing import Generic, TypeVar
 
 from bot.frozen import dataclass
+from bot.github.objects import GHOST
 from bot.log.history import Reading
 from bot.orchestrator.say.audience import Audience
 from bot.record.comment import spelled
@@ -71,8 +72,15 @@ def right_name(right: Permission) -> str:
     return "no" if right is Permission.NONE else right.name.lower()
 
 
+def known_login(login: str) -> str:
+    """Return ``login``, or nothing if it only stands in for an account that GitHub did not name."""
+    return "" if login == GHOST.login else login
+
+
 def who(by: Provenance) -> str:
-    """``anna (admin rights)``."""
+    """``anna (admin rights)``, or ``somebody`` if GitHub did not say who."""
+    if not known_login(by.login):
+        return "somebody"
     return f"{by.login} ({right_name(by.right)} rights)"
 
 

@@ -16,6 +16,7 @@ from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
 from bot.orchestrator.say.guesses import guesses
+from bot.orchestrator.say.log_text import known_login
 from bot.orchestrator.say.name_suggestion import nearest
 from bot.orchestrator.say.unresolved import Cause, unresolved
 from bot.orchestrator.say.wording import (
@@ -287,8 +288,8 @@ def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
         by = record.vouched.provenance
         grounds.append(say.confirmed_by(login=by.login, right=by.right.name.lower()))
     if record.native.by is not None:
-        login, native = record.native.by.login, native_name(link, audience)
-        grounds.append(say.made_native(login=login, native=native))
+        login = known_login(record.native.by.login)
+        grounds.append(say.made_native(login=login, native=native_name(link, audience)))
     if audience.where is None and record.native.unmirrored:
         # the reason may be hidden from the readers of a thread
         quote = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)

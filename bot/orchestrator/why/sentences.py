@@ -5,7 +5,7 @@ from typing import assert_never
 from bot.frozen import dataclass
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.inputs.incoming_text import item_of, source_of
-from bot.orchestrator.say.log_text import LogText, right_name
+from bot.orchestrator.say.log_text import LogText, known_login, right_name
 from bot.orchestrator.why.descriptions import sentence
 from bot.record.action import (
     Action,
@@ -30,6 +30,7 @@ from bot.record.inbound import (
     RelationChanged,
     RepositoryChanged,
     ReviewDismissed,
+    Source,
     SweepDue,
     TextDue,
     WorkFailed,
@@ -66,25 +67,25 @@ class Sentences(LogText):
                 return f"listed in {name}: {summary or 'nothing new'}"
             case CommentWritten(source, item, comment, edited):
                 verb = "edited" if edited else "wrote"
-                return f"{source.sender.login} {verb} {self.place(Origin(item.id, comment.id))}"
+                return f"{_name_sender(source)} {verb} {self.place(Origin(item.id, comment.id))}"
             case CommentDeleted(source, item, comment):
-                return f"{source.sender.login} deleted {self.place(Origin(item.id, comment))}"
+                return f"{_name_sender(source)} deleted {self.place(Origin(item.id, comment))}"
             case ItemWritten(source, item, change):
                 verb = "changed" if change is ItemChange.OTHER else change.value
-                return f"{source.sender.login}: {self.item(item.id)} {verb}"
+                return f"{_name_sender(source)}: {self.item(item.id)} {verb}"
             case ItemDeleted(source, item):
-                return f"{source.sender.login} deleted {self.item(item)}"
+                return f"{_name_sender(source)} deleted {self.item(item)}"
             case ItemTransferred(source, item, to):
                 where = f" to {self.item(to.id)}" if to else ""
-                return f"{source.sender.login} transferred {self.item(item)}{where}"
+                return f"{_name_sender(source)} transferred {self.item(item)}{where}"
             case RelationChanged(source, link, present):
                 verb = "made" if present else "took away"
-                return f"{source.sender.login} {verb} GitHub's own relation: {self.link(link)}"
+                return f"{_name_sender(source)} {verb} GitHub's own relation: {self.link(link)}"
             case RepositoryChanged(source, change):
                 name = source.repository.name if source.repository else "a repository"
                 if inbound.readers is not None:
                     return f"GitHub, asked: the collaborators of {name} changed"
-                return f"{source.sender.login}: {name} {change.value}"
+                return f"{_name_sender(source)}: {name} {change.value}"
             case InstallationChanged(source, _, account, change, added, removed):
                 by = source.sender.login or "GitHub, asked"
                 moved = f"{len(added)} repositories listed, {len(removed)} gone"
@@ -112,16 +113,16 @@ class Sentences(LogText):
     ) -> str:
         match inbound:
             case ReviewDismissed(source, item, review):
-                return f"{source.sender.login} dismissed {self.place(Origin(item, review))}"
+                return f"{_name_sender(source)} dismissed {self.place(Origin(item, review))}"
             case CheckAsked(source, commit, button=button):
                 asked = f"pressed {quoted(button)} in" if button else "asked again for"
-                return f"{source.sender.login} {asked} a check of {commit[:7]}"
+                return f"{_name_sender(source)} {asked} a check of {commit[:7]}"
             case MergeGroupChanged(_, pull, commit, present=present):
                 verb = "tries out" if present else "no longer tries out"
                 return f"the merge queue {verb} {self.item(pull)} as {commit[:7]}"
             case Pushed(source, files, numbers):
                 changed = files or [f"#{number}" for number in numbers]
-                return f"{source.sender.login} pushed changes of {', '.join(changed)}"
+                return f"{_name_sender(source)} pushed changes of {', '.join(changed)}"
             case WorkflowRan(_, run):
                 name = f" {self.text(run.name)}" if run.name else ""
                 return (
@@ -150,6 +151,10 @@ class Sentences(LogText):
 
     def action(self, action: Action) -> str:
         return row_of(action).describe(action, self)
+
+
+def _name_sender(source: Source) -> str:
+    return known_login(source.sender.login) or "somebody"
 
 
 def _people(inbound: Inbound | None) -> dict[UserId, str]:

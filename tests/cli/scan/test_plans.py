@@ -122,3 +122,15 @@ def test_a_personal_account_includes_its_private_repositories(run: Shell, hub: H
     assert found["repositories"] == ["solo/open", "solo/secret"]
     assert "solo/secret#1 depends-on solo/open#1" in links(found)
     assert all(one["trusted"] for one in found["items"])
+
+
+def test_why_names_nobody_for_an_imported_relation_or_its_removal(run: Shell, hub: Hub) -> None:
+    run.scan("octo")
+    hub.act(acts.Unblock("anna", API, 5, IssueRef(LIB, 2)))
+    run.scan("octo")
+
+    explanation = run("why", "api#5").out
+
+    assert "ghost" not in explanation
+    assert "it is a sub-issue on GitHub" in explanation
+    assert "somebody took away GitHub's own relation" in explanation
