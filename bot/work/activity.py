@@ -60,7 +60,7 @@ def assess_activity(plan: IssueId, work: Work) -> PlanActivity:
     idle_days = work.today - max(planned_at, progressed_at or 0) // DAY
     if not work.is_open(plan):
         liveness = Liveness.CLOSED
-    elif not own_progress.total and not work.dependencies(plan) and not work.open_work(plan):
+    elif not (own_progress.total or work.dependencies(plan) or work.obstacles(plan)):
         liveness = Liveness.EMPTY
     elif idle_days >= 7 * DORMANT_WEEKS:
         liveness = Liveness.DORMANT
