@@ -42,7 +42,7 @@ class CommentRead:
 
 @dataclass(frozen=True, slots=True)
 class HeadRead:
-    """The newest commit of the open pull request ``number``."""
+    """The newest commit and the branches of the pull request ``number``."""
 
     number: int
     commit: str
@@ -149,6 +149,12 @@ def pulls_call(installation: InstallationId, repo: RepoName) -> Call:
     """https://docs.github.com/rest/pulls/pulls#list-pull-requests: only this list has their commits."""
     path = f"{repository_path(repo)}/pulls"
     return Call(installation, "GET", path, (("state", "open"), *_OLDEST_FIRST))
+
+
+def closed_pulls_call(installation: InstallationId, repo: RepoName) -> Call:
+    """The call for the closed pull requests, those that changed last first."""
+    query = (("state", "closed"), ("sort", "updated"), ("direction", "desc"), *_PAGE)
+    return replace(pulls_call(installation, repo), query=query)
 
 
 def read_heads(outcome: Outcome) -> tuple[HeadRead, ...]:

@@ -15,6 +15,7 @@ from bot.record.comment import LARGEST
 from bot.record.listed import Relatives
 from bot.record.policy import Candidate
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Verdict
+from bot.text.pull_names import read_branch_number
 from bot.text.section import without_sections
 from bot.text.skills import marks_from
 from bot.vocabulary import (
@@ -241,6 +242,7 @@ class Pull(Item):
             None if base.ref == home.default_branch else base.ref,
             head.ref if head.repo and head.repo.id == home.id else None,
             instant(self.merged_at) if self.merged_at else Instant(0),
+            read_branch_number(head.ref or ""),
         )
 
 

@@ -76,6 +76,34 @@ class Provenance:
     right: Permission
 
 
+class Clue(StrEnum):
+    """What shows that a pull request implements an issue, although nobody stated it."""
+
+    TITLE = "title"
+    BRANCH = "branch"
+    """The name of its branch has the issue's number, and its description mentions the issue."""
+
+
+@dataclass(frozen=True, slots=True)
+class Inference:
+    """An inferred link, with the words of the title or description that name its target."""
+
+    link: Link
+    words: Span
+    clue: Clue
+
+
+@kind("links-inferred")
+class LinksInferred(Fact):
+    """All links that the title and the branch of ``pull`` imply. They replace the earlier ones."""
+
+    pull: IssueId
+    provenance: Provenance
+    """The author of the pull request."""
+    at: Instant
+    inferences: tuple[Inference, ...]
+
+
 @kind("link-declared")
 class LinkDeclared(Fact):
     """A person linked two items by command; this lasts until somebody unlinks them."""

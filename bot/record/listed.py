@@ -3,8 +3,8 @@
 from bot.frozen import dataclass
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Origin
-from bot.record.snapshots import Actor, ItemSnapshot, Marks, RepositorySnapshot, Source
-from bot.vocabulary import Index, Instant, IssueRef, RepoId, TextId
+from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Source
+from bot.vocabulary import Index, Instant, IssueId, IssueRef, RepoId, TextId
 
 Query = tuple[tuple[str, str], ...]
 
@@ -35,6 +35,15 @@ class ListedRelation:
     link: Link
     ends: tuple[ItemSnapshot, ItemSnapshot]
     other: RepositorySnapshot
+
+
+@dataclass(frozen=True, slots=True)
+class ListedPull:
+    """A known pull request whose title and branches are to be read."""
+
+    item: IssueId
+    branches: Branches | None = None
+    """For a merged one, where its change is now. ``None`` if they were not listed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,6 +89,8 @@ class PageListed:
     texts: tuple[ListedText, ...] = ()
     relations: tuple[ListedRelation, ...] = ()
     step: ImportStep | None = None
+    pulls: tuple[ListedPull, ...] = ()
+    """These are decided together, in a page without other parts."""
 
 
 @kind("import-advanced")

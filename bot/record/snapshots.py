@@ -91,6 +91,8 @@ class Branches:
     head: str
     merged_at: Instant = Instant(0)
     onward: tuple[tuple[str, Instant], ...] = ()
+    number: int = 0
+    """The number in the name of the head branch that may be that of an issue, or 0."""
 
     @property
     def reached(self) -> dict[str, Instant]:
@@ -105,12 +107,14 @@ class Branches:
         if since is None or since > merge.merged_at or merge.base in self.reached:
             return None
         if not merge.base:
-            return Branches("", self.head, self.merged_at)
+            return replace(self, base="", onward=())
         return replace(self, onward=tuple(sorted((*self.onward, (merge.base, merge.merged_at)))))
 
     @classmethod
-    def named(cls, base: str | None, head: str | None, merged_at: Instant) -> "Branches":
-        return cls(_digest(base), _digest(head), merged_at)
+    def named(
+        cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0
+    ) -> "Branches":
+        return cls(_digest(base), _digest(head), merged_at, number=number)
 
 
 def _digest(branch: str | None) -> str:

@@ -5,18 +5,19 @@ evidence.
 """
 
 from bisect import bisect_left, bisect_right
+from collections.abc import Iterator
 from operator import attrgetter
 
 from bot.frozen import replace
 from bot.record.fact import BodySeen
-from bot.record.link import Link, MirrorEnd, Origin
+from bot.record.link import Link, LinksInferred, MirrorEnd, Origin
 from bot.record.policy import FileKind, FilePlace
 from bot.state import keys, tables
 from bot.state.kept import kept
 from bot.state.model import Declaration, LinkRecord, Proof, State, Statement, Vouch
 from bot.state.native import NOT_NATIVE, Native
 from bot.state.table import Key, Table, Value
-from bot.vocabulary import Index, Instant, IssueId, RepoId, TextId
+from bot.vocabulary import Index, Instant, IssueId, Relation, RepoId, TextId
 
 BODIES = 8
 """How many edits of a body are kept, for people and for ecos each."""
@@ -47,6 +48,25 @@ def _proofs(origin: Origin, before: Statement | None, now: Statement) -> dict[Li
         if proof not in fresh:
             fresh.append(proof)
     return proofs
+
+
+def inferred_proofs(state: State, pull: IssueId) -> Iterator[tuple[Link, Proof]]:
+    """List the proofs from the title and the branch of ``pull``, overruled or not, each with its link."""
+    for link in state.links_of.get(pull, ()):
+        if link.relation is Relation.IMPLEMENTS and link.source == pull:
+            yield from ((link, proof) for proof in state.links[link].proofs if proof.clue)
+
+
+def infer_links(branch: State, fact: LinksInferred, index: Index) -> None:
+    """Replace what the title and the branch of a pull request prove."""
+    # These proofs can share the description's origin, since no link that it states is also inferred.
+    origin = Origin(fact.pull)
+    proofs: dict[Link, list[Proof]] = {link: [] for link, _ in inferred_proofs(branch, fact.pull)}
+    for inference in fact.inferences:
+        proof = Proof(origin, inference.words, fact.provenance, fact.at, clue=inference.clue)
+        proofs.setdefault(inference.link, []).append(proof)
+    for link, fresh in proofs.items():
+        _prove(branch, link, origin, fresh, index)
 
 
 def place(branch: State, origin: Origin, statement: Statement) -> None:

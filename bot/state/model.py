@@ -15,7 +15,7 @@ from bot.record.action import ActionId, Aspect, Restore
 from bot.record.draft import Spent
 from bot.record.fact import BodySeen
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
-from bot.record.link import Evidence, Link, Origin, Provenance, StatedBlocker
+from bot.record.link import Clue, Evidence, Link, Origin, Provenance, StatedBlocker
 from bot.record.observed import AppSeen
 from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
@@ -110,6 +110,8 @@ class Proof:
     provenance: Provenance
     at: Instant
     either: int = 0
+    clue: Clue | None = None
+    """What the link is inferred from; ``None`` if the words state it."""
 
     @property
     def by_right(self) -> bool:
@@ -175,6 +177,12 @@ class LinkRecord:
     def weighty(self) -> tuple[Proof, ...]:
         """The proofs that confirm the link."""
         return tuple(filter(self._has_weight, self.live))
+
+    @property
+    def is_inferred(self) -> bool:
+        """Whether only the title or the branch of a pull request supports the link."""
+        proofs = self.weighty or self.live
+        return not self.by_deed and bool(proofs) and all(proof.clue for proof in proofs)
 
     @property
     def is_alternative(self) -> bool:

@@ -118,6 +118,7 @@ def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
         yield from ends
     if near.duplicates:
         yield from work.heirs(item)
+    yield from (*near.implements, *near.implemented_by)
     for one in work.stood_for(item):
         for waiting in work.needed_by(one):
             # Whether the parts of what waits are blocked also depends on what ``item`` belongs to.

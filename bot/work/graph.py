@@ -12,6 +12,7 @@ from bot.state.feature_tables.plans import ENTRIES, SERVED
 from bot.state.model import Proof, State
 from bot.state.repo_settings import masters
 from bot.vocabulary import IssueId, ItemKind, Relation, RepoId, TextId
+from bot.work.pulls import has_pull_as_parent, may_be_parent, ties_pull_to_issue
 
 Ends = Mapping[IssueId, Link]
 """Items, each with the link that leads to it."""
@@ -180,15 +181,28 @@ class Graph:
             if not (roles or lists or listing) or not sees(other.repo):
                 continue
             record = records[link]
+            if link.relation is Relation.IMPLEMENTS:
+                if ties_pull_to_issue(link, self.state):
+                    found["implements" if outward else "implemented_by"][other] = link
+                if record.is_inferred:
+                    continue
+            if has_pull_as_parent(link, self.state):
+                roles = None
             if roles and record.confirmed:
                 found[roles[0] if outward else roles[1]][other] = link
-                if link.relation is Relation.IMPLEMENTS and is_from_pull_to_issue(link, self.state):
-                    found["implements" if outward else "implemented_by"][other] = link
             elif roles and own_proofs(link, self.state):
                 unconfirmed.append(link)
-            if lists and record.confirmed_at(Origin(item)):
+            if (
+                lists
+                and record.confirmed_at(Origin(item))
+                and may_be_parent(item, other, self.state)
+            ):
                 found["named"][other] = link
-            if listing and record.confirmed_at(Origin(other)):
+            if (
+                listing
+                and record.confirmed_at(Origin(other))
+                and may_be_parent(other, item, self.state)
+            ):
                 found["named_by"][other] = link
         return Near(**found, unconfirmed=unconfirmed)
 
@@ -238,14 +252,6 @@ class Graph:
         theirs = self._entries.get(item) if item in near.named_by else None
         mutual = theirs is not None and any(plan in one.items for one in theirs.entries)
         return not mutual or plan in self.masters
-
-
-def is_from_pull_to_issue(link: Link, state: State) -> bool:
-    source = state.items.get(link.source)
-    target = state.items.get(link.target)
-    if source is None or target is None:
-        return False
-    return source.kind is ItemKind.PULL_REQUEST and target.kind is ItemKind.ISSUE
 
 
 def own_proofs(link: Link, state: State) -> list[Proof]:

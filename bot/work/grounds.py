@@ -6,6 +6,7 @@ from itertools import islice
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
 from bot.work.graph import reached
+from bot.work.pulls import has_pull_as_parent
 from bot.work.status import for_readers
 
 MOST_READ = 200
@@ -17,6 +18,8 @@ def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
     work = for_readers(state, None)
     for one in (item, *work.ancestors(item)):
         yield one
+        links = state.links_of.get(one, ())
+        yield from (link.target for link in links if has_pull_as_parent(link, state))
         yield from work.near(one).named_by
         for named in islice(work.needs(one), MOST_READ):
             for target in (named, *reached(named, lambda at: work.near(at).originals)):
@@ -24,6 +27,7 @@ def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
         yield from reached(one, lambda at: work.near(at).originals)
     near = work.near(item)
     yield from (*near.closed_by, *(one.source for one in near.unconfirmed[:MOST_READ]))
+    yield from islice(filter(work.is_open, near.implemented_by), MOST_READ)
     unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
     for one in islice(unfinished, MOST_READ):
         yield from (one, *reached(one, lambda at: work.near(at).originals))

@@ -44,6 +44,8 @@ class Why(StrEnum):
     SIDE_BRANCH = "side-branch"
     """Merged into a branch that has not reached the default one."""
     HAS_PULL = "has-pull"
+    IMPLEMENTED = "implemented"
+    """An open pull request implements the issue, and would not close it."""
     TAKEN = "taken"
     OPEN_PARTS = "open-parts"
     MASTER = "master"
@@ -71,6 +73,7 @@ STATUS_OF = {
     Why.OPEN_PULL: Status.IN_REVIEW,
     Why.SIDE_BRANCH: Status.IN_REVIEW,
     Why.HAS_PULL: Status.IN_REVIEW,
+    Why.IMPLEMENTED: Status.IN_REVIEW,
     Why.TAKEN: Status.IN_PROGRESS,
     Why.OPEN_PARTS: Status.IN_PROGRESS,
     Why.MASTER: Status.IN_PROGRESS,

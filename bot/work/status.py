@@ -179,6 +179,8 @@ class Work(Graph):
             yield Reason(Why.HAS_PULL if reviewed else Why.TAKEN, pull, taken=held)
         if linked and not (held and held.pull) and (pulls := tuple(self._other_pulls(item))):
             yield Reason(Why.HAS_PULL, pulls)
+        if linked and (pulls := self._implementing_pulls(item, held.pull if held else None)):
+            yield Reason(Why.IMPLEMENTED, pulls)
         if linked and (parts := self.open_work(item)):
             yield Reason(Why.OPEN_PARTS, parts)
         if item in self.masters:
@@ -221,6 +223,12 @@ class Work(Graph):
             recent = pull in near.closed_by or self.idle_days(pull) < OUTSIDER_DAYS
             if known is not None and known.is_open_pull and recent:
                 yield pull
+
+    def _implementing_pulls(self, item: IssueId, claimed: IssueId | None) -> tuple[IssueId, ...]:
+        """The open pull requests that implement ``item``, except those that another reason names."""
+        near = self.near(item)
+        pulls = near.implemented_by.keys() - near.closed_by.keys()
+        return tuple(sorted(pull for pull in pulls if pull != claimed and self.is_open(pull)))
 
     def idle_days(self, item: IssueId) -> int:
         known = self.state.items.get(item)

@@ -28,6 +28,7 @@ from bot.orchestrator.scan_view import counting_unknown
 from bot.orchestrator.sync.import_differences import deleted_comments, is_at, look_for
 from bot.orchestrator.sync.import_entries import Entries
 from bot.orchestrator.sync.import_piece import Import
+from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import Relations
 from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED
@@ -77,6 +78,7 @@ class PlanReader:
             work = for_readers(view, None)
             due = {one for plan in plans for one in scope(plan, work)} - read
         for repo, entries in self._entries.items():
+            await PullImporter(entries).run()
             await scanner.end(
                 entries, Instant(0), (one.number for one in plans if one.repo == repo)
             )

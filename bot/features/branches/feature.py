@@ -1,17 +1,17 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.branches import closing, tracking
+from bot.features.branches import closing, inference, tracking
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.state.feature_tables.branches import BRANCHES
 
 MERGES = Feature(
-    folds=(tracking.FOLD,),
+    folds=(tracking.FOLD, inference.FOLD),
     tables=(BRANCHES,),
     wordings=(closing.WORDING,),
-    sentences=(tracking.SENTENCE,),
+    sentences=(tracking.SENTENCE, inference.SENTENCE),
     writes=(closing.WRITE,),
-    rules=(tracking.observed,),
+    rules=(tracking.observed, inference.infer_links),
     needs=(tracking.NEEDS, closing.NEEDS),
     last_rules=(closing.due,),
     follow_ups=(FollowUp(tracking.unknown),),

@@ -19,6 +19,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
 from bot.record.kind import kind
+from bot.record.listed import PageListed
 from bot.record.observed import HeadSeen
 from bot.record.snapshots import Branches
 from bot.state.events import state_of
@@ -45,6 +46,9 @@ def observed(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, ItemWritten) and inbound.item.kind is ItemKind.PULL_REQUEST:
         fetched = seen if _is_contradicted(inbound, state) else {}
         seen = seen | dict(_shown(inbound, state)) | fetched
+    if isinstance(inbound, PageListed):
+        listed = {pull.item: pull.branches for pull in inbound.pulls if pull.branches}
+        seen |= {pull: branches for pull, branches in listed.items() if branches.merged_at}
     kept = {item: _kept(item, one, state) for item, one in seen.items() if item in state.items}
     rows = BRANCHES.of(state)
     facts = tuple(

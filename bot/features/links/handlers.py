@@ -5,7 +5,12 @@ from collections.abc import Container, Iterator
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import row_of
 from bot.features.links import commands as syntax
-from bot.features.links.texts import LinkConfirmed, MentionsConfirmed, UnlinkConfirmed
+from bot.features.links.texts import (
+    LinkConfirmed,
+    MentionsConfirmed,
+    ParentRefused,
+    UnlinkConfirmed,
+)
 from bot.features.links.undo import LinksRemoved, declined
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
@@ -32,6 +37,7 @@ from bot.state.model import Proof, State
 from bot.state.visibility import may_link
 from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, Relation, RepoId, TextId
+from bot.work.pulls import has_pull_as_parent
 
 
 @kind("link-called")
@@ -79,6 +85,8 @@ def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> Answe
 
 def _declare(declared: LinkDeclared, state: State) -> Answer:
     link, record = declared.link, state.links.get(declared.link)
+    if has_pull_as_parent(link, state):
+        return Answer(ParentRefused(link))
     if record is not None and record.declaration is not None and not record.taken_back:
         # if GitHub does not show the link yet, repeating the command makes ecos try again
         again = (declared,) if record.native.unmirrored else ()

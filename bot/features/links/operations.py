@@ -25,6 +25,7 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
     from bot.features.links.handlers import LinkCalled, thread_for
     from bot.features.links.texts import cycle_notice
     from bot.record import link as record
+    from bot.work.pulls import has_pull_as_parent
 
     async def link(caller: "Caller", asked: Link) -> Outcome:
         source, target = caller.item(asked.source), caller.item(asked.target)
@@ -32,6 +33,10 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
             raise UserMistake(f"{caller.name(source)} cannot be linked to itself")
         wanted = record.Link(source, asked.relation, target)
         words = f"{caller.name(source)} {asked.relation} {caller.name(target)}"
+        if has_pull_as_parent(wanted, caller.state):
+            raise UserMistake(
+                f"{words} is not possible: a pull request cannot be the parent of an issue"
+            )
         refusal = UserMistake(
             f"{words} is not possible: it needs triage rights at one of the two, whose readers must see the other. "
             "An item outside the ecosystem can only be depended on"

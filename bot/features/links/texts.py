@@ -11,7 +11,7 @@ from bot.record.message import Message
 from bot.state.cycles import RELATIONS, cycle_through, onward
 from bot.state.model import State
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import IssueId, Language
+from bot.vocabulary import IssueId, Language, Relation
 
 TEXTS = Texts(__file__)
 
@@ -55,6 +55,15 @@ class LinkAgain(Message):
     failed: ClassVar[bool] = True
 
     links: tuple[Link, ...]
+
+
+@kind("parent-refused")
+class ParentRefused(Message):
+    """``link`` was not made, since it would make a pull request the parent of an issue."""
+
+    failed: ClassVar[bool] = True
+
+    link: Link
 
 
 @kind("mentions-confirmed")
@@ -131,7 +140,13 @@ def _sentences(links: tuple[Link, ...], audience: Audience) -> Markdown:
     return Markdown("; ").join(sentence(link, audience) for link in links)
 
 
+def _render_refused_parent(message: ParentRefused, audience: Audience) -> str:
+    instead = Link(message.link.target, Relation.IMPLEMENTS, message.link.source)
+    return TEXTS[audience.language].parent_refused(command=linking(instead, audience))
+
+
 WORDINGS = (
+    MessageRenderer(ParentRefused, _render_refused_parent),
     MessageRenderer(LinkConfirmed, _linked),
     MessageRenderer(UnlinkConfirmed, _unlinked),
     MessageRenderer(

@@ -15,7 +15,7 @@ from bot.lab.audit.journal_file import Comment, Target, is_ours, read_lines
 from bot.lab.audit.ledger_file import Json
 from bot.lab.audit.logbook import Place, place_of
 from bot.lab.audit.sections import standing_section, theirs
-from bot.lab.audit.standing_links import Link, Origin, Proof
+from bot.lab.audit.standing_links import INFERRED, Link, Origin, Proof
 from bot.lab.sandbox.model.merging import PASSED
 
 Projection = Counter[str]
@@ -98,7 +98,7 @@ def _proof(view: _View, origin: Origin, proof: Proof) -> str:
     text = view.evidence.file.texts.get(proof.text)
     words = "(erased)" if text is None else repr(text[proof.start : proof.end])
     place, comment = origin
-    where = view.target((place, comment or None))
+    where = view.target((place, None if comment in (0, INFERRED) else comment))
     return f"{_neutral(words)} in {where}, by {proof.login} with right {proof.right}"
 
 

@@ -28,6 +28,8 @@ class Proof(NamedTuple):
 
 Origin = tuple[Place, int]
 """An item and one of its comments, or 0 for its own text."""
+INFERRED = -1
+"""In place of a comment: the title and the branch of a pull request."""
 
 Gone = Callable[[Place], bool]
 
@@ -52,6 +54,9 @@ class Standing:
         match fact["kind"]:
             case "evidence-stated":
                 self.proofs[_origin(data["origin"])] = dict(_proved(data))
+            case "links-inferred":
+                inferred = _proved(data | {"evidence": data["inferences"]})
+                self.proofs[place_of(data["pull"]), INFERRED] = dict(inferred)
             case "link-declared":
                 link = _link(data["link"])
                 self.declared.add(link)

@@ -18,6 +18,7 @@ from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs.incoming_text import has_left, is_imported, place_of
 from bot.orchestrator.inputs.needs import NEEDS, Asked, Asking
 from bot.orchestrator.inputs.needs import ask as _ask
+from bot.orchestrator.inputs.pull_clues import read_clues
 from bot.orchestrator.inputs.situation import ParsedText, ParsedTexts, hear, look_at
 from bot.record.detail import Detail, Details
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
@@ -95,11 +96,11 @@ async def gather(
         await repository_recheck.await_return(asking, inbound, state)
         return Gathered(state, app, looked, wanted=frozenset(questions.wanted))
     examined = False
-    for incoming in look.spoken:
-        heard = hear(incoming, looked)
-        if heard is not None:
-            questions.ask_about(heard)
-            examined |= _examined(heard.reading)
+    for heard in filter(None, (hear(incoming, looked) for incoming in look.spoken)):
+        questions.ask_about(heard)
+        examined |= _examined(heard.reading)
+    for clues in read_clues(inbound, state, looked.contents, look.grammar):
+        questions.ask_about_pull(clues)
     where, own = place_of(inbound, state)
     if questions.is_open():
         rights = around.rights.get(where.id) if where and is_imported(inbound) else None

@@ -17,6 +17,7 @@ from bot.orchestrator.inputs import name_lookup, upstream
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.inputs.incoming_text import is_imported, item_of, place_of, spoken_in
 from bot.orchestrator.inputs.needs import NEEDS, Awaited
+from bot.orchestrator.inputs.pull_clues import PullClues
 from bot.orchestrator.inputs.situation import ReadText
 from bot.orchestrator.inputs.state_keys import keys_read
 from bot.orchestrator.rules import command_table
@@ -37,6 +38,7 @@ from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
 from bot.record.text import Place, Text, salted
 from bot.state import keys
 from bot.state.feature_tables.agents import bot_works_in
+from bot.state.graph import inferred_proofs
 from bot.state.imports import listed_until
 from bot.state.model import State, Statement
 from bot.state.slice import ALWAYS
@@ -88,6 +90,7 @@ class Questions:
         self._own = item_of(inbound)
         self._comment = inbound.comment if isinstance(inbound, CommentWritten) else None
         self._state = state
+        self._fetches_branches = isinstance(inbound, LookDue)
         self._inputs, self._scans = inputs, app.scans
         self._imported = is_imported(inbound) and not isinstance(inbound, TextDue)
         self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
@@ -125,6 +128,11 @@ class Questions:
         says = reading.claims or reading.placed or reading.unread
         if says and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
+            written_in = self._spoken_in.id if self._spoken_in else incoming.origin.item.repo
+            if written_in != incoming.origin.item.repo and written_in in self._state.repositories:
+                self._elsewhere[incoming.by, written_in] = (
+                    None  # The issue was transferred from there.
+                )
         at = incoming.at if self._imported else FOREVER
         self._name([claim.mention for claim in reading.claims], self._spoken_in, at)
         item = self._own or self._state.items.get(incoming.origin.item)
@@ -133,6 +141,22 @@ class Questions:
         for one in reading.placed:
             self._hear(one.command, incoming.origin.item, incoming.by)
 
+    def ask_about_pull(self, clues: PullClues) -> None:
+        """Note what inferring the issues of a pull request requires: these issues, and its author's right."""
+        pull = clues.pull
+        mentions = [mention for title in clues.titles.values() for mention in title]
+        self._name(mentions, None, pull.updated_at if self._imported else FOREVER)
+        issues = [link.target for link, _ in inferred_proofs(self._state, pull.id)]
+        links = self._state.links_of.get(pull.id, ())
+        named = [link.target for link in links if link.source == pull.id]
+        if not self._fetches_branches:  # Otherwise the branch may turn out to name any of them.
+            named = [item for item in named if item.number == clues.branch_number]
+        issues += named[:TARGET_LIMIT]
+        self.wanted.update(map(keys.item_key, issues))
+        newly_named = any(ref.number == clues.branch_number for ref in self._refs)
+        if (mentions or issues or newly_named) and pull.author.login:
+            self._actors[pull.author] = None
+
     def is_open(self) -> bool:
         """Whether there may be anything to ask: most texts name no item and contain no command."""
         return bool(
@@ -140,7 +164,7 @@ class Questions:
         )
 
     def rights_elsewhere(self) -> dict[tuple[Actor, RepoId], Call]:
-        """Calls for the rights of people whose command does something in another repository."""
+        """Calls for the rights of people in another repository, where their command acts or their text was written."""
         known = ((place, self._state.repositories[place[1]]) for place in self._elsewhere)
         return {
             place: reader.permission_call(
@@ -403,10 +427,18 @@ class Questions:
 
     def _snapshot(self, id_: IssueId, found: ItemRead) -> ItemSnapshot:
         """The fetched item as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
-        title = salted(found.title, self._inputs.salt(), Place(id_.repo, id_.number))
-        self.texts.append(title)
         body = self._body_of_own(found) if self._own and self._own.id == id_ else None
-        return found.snapshot(id_.repo, title.id, body)
+        return found.snapshot(id_.repo, self._store_title(id_, found.title), body)
+
+    def _store_title(self, item: IssueId, words: str) -> TextId:
+        """Return the id of a fetched title: that of the known or the webhook's one if it has the same ``words``."""
+        if self._own is not None and self._own.id == item:
+            for version in (self._state.items.get(item, self._own), self._own):
+                if self._words(version.title) == words:
+                    return version.title
+        title = salted(words, self._inputs.salt(), Place(item.repo, item.number))
+        self.texts.append(title)
+        return title.id
 
     def _body_of_own(self, found: ItemRead) -> TextId | None:
         """Which of the two known bodies GitHub shows. A third version will arrive with its own webhook."""

@@ -120,4 +120,6 @@ def _reached(state: State, item: IssueId) -> object:
 
 def _look(state: State, link: Link) -> object:
     record = state.links.get(link)
-    return record is not None and record.stands and (record.confirmed, record.is_alternative)
+    if record is None or not record.stands:
+        return None
+    return record.confirmed, record.is_alternative, record.is_inferred

@@ -7,8 +7,9 @@ from bot.commands.command import Mistake
 from bot.commands.parser import Placed
 from bot.frozen import dataclass, field, replace
 from bot.orchestrator.inputs import edit_conflict
-from bot.orchestrator.inputs.incoming_text import IncomingText, incoming_texts, item_of, source_of
+from bot.orchestrator.inputs.incoming_text import IncomingText, incoming_texts, item_of, place_of
 from bot.orchestrator.inputs.name_lookup import grammar_of
+from bot.orchestrator.inputs.pull_clues import PullClues, list_titles, read_clues
 from bot.record.action import Restore
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
@@ -117,6 +118,8 @@ class Situation:
     heard: tuple[ReadText, ...] = ()
     kept: Mapping[TextId, TextId] = field(default_factory=dict)
     lost: tuple[Restore, ...] = ()
+    pulls: tuple[PullClues, ...] = ()
+    """The pull requests whose issues must be inferred anew."""
 
     @property
     def now(self) -> Instant:
@@ -145,6 +148,7 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
     """The texts that are needed to find out what is new in ``inbound``."""
     spoken = incoming_texts(inbound, known, app.user)
     read = {*_titles(inbound, known), *edit_conflict.texts(inbound, known, app.user)}
+    read.update(list_titles(inbound, known))
     parse: list[tuple[TextId, TextId | None]] = []
     plans = tuple([one.text for one in spoken if one.text and _may_be_plan(one, inbound, known)])
     mute = tuple([one.text for one in spoken if one.text and one.mute])
@@ -156,8 +160,7 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
             parse.append((incoming.text, _settled(incoming)))
         if incoming.replaced is not None and not incoming.mute:
             parse.append((incoming.replaced, None))
-    source = source_of(inbound)
-    words = grammar_of(known, app, source.repository if source else None)
+    words = grammar_of(known, app, place_of(inbound, known)[0])
     return TextRequest(
         tuple(sorted(filter(None, read))), tuple(parse), words, spoken, plans, mute, bodies, pulls
     )
@@ -198,7 +201,8 @@ def situation_of(
         if (one := hear(incoming, looked, observed)) is not None:
             heard.append(one)
     lost = edit_conflict.lost(inbound, known, observed.app.user, looked.contents)
-    return Situation(cause, observed, known, tuple(heard), same, lost)
+    pulls = read_clues(inbound, known, looked.contents, looked.look.grammar) if looked.look else ()
+    return Situation(cause, observed, known, tuple(heard), same, lost, tuple(pulls))
 
 
 def _same(

@@ -30,6 +30,7 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PageListed):
         for part in parts(inbound):
             yield from keys_read(part, state)
+        yield from (keys.item_key(pull.item) for pull in inbound.pulls)
         return
     lane = lane_of(inbound)
     if lane is not None:

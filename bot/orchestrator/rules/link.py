@@ -6,9 +6,11 @@ It also notes the entries of the lists in an issue's description.
 from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter
 
+from bot.frozen import replace
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_of, spoken_in
+from bot.orchestrator.inputs.moved_description import pass_on_confirmations
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.rules.blockers import note_blockers
@@ -39,6 +41,7 @@ from bot.state.events import state_of
 from bot.state.model import State
 from bot.text.links import LinkStatement, in_pull_request
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
+from bot.work.pulls import has_pull_as_parent
 
 
 def link(inbound: Inbound, situation: Situation) -> Decision:
@@ -53,6 +56,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
     # the webhook of a deleted comment may be the first that brings a new body
     facts: list[Fact] = [_withdrawn(inbound)] if isinstance(inbound, CommentDeleted) else []
     edited = isinstance(inbound, CommentWritten) and inbound.edited
+    moved = written_in.id != source.repository.id
     known = situation.known.repositories.get(written_in.id)
     where = known.snapshot if known is not None else written_in
     for heard in situation.heard:
@@ -69,6 +73,9 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
         known_there = origin in situation.known.statements
         if evidence or part or missing or waits or known_there or (edited and origin.comment):
             right = situation.right(heard.incoming.by.id, source.repository.id)
+            if moved:
+                right_there = situation.right(heard.incoming.by.id, written_in.id)
+                right = max(right, right_there, key=attrgetter("value"))
             before = situation.known.statements.get(origin)
             if isinstance(inbound, TextDue) and before is not None:
                 # its links count with the author's earlier right, if that was higher
@@ -77,19 +84,22 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
                     _still_meant(before.evidence, heard), evidence, origin, situation.known
                 )
             provenance = Provenance(heard.incoming.by.id, heard.incoming.by.login, right)
-            facts.append(
-                EvidenceStated(
-                    origin,
-                    heard.incoming.text,
-                    provenance,
-                    heard.incoming.at,
-                    evidence,
-                    part,
-                    missing,
-                    waits,
-                    note_blockers(heard, evidence, where, situation.known),
-                )
+            blockers = note_blockers(heard, evidence, where, situation.known)
+            incoming = heard.incoming
+            stated = EvidenceStated(
+                origin,
+                incoming.text,
+                provenance,
+                incoming.at,
+                evidence,
+                part,
+                missing,
+                waits,
+                blockers,
             )
+            facts.append(stated)
+            if moved and not origin.comment:
+                facts += pass_on_confirmations(origin.item, origin.item, stated, situation.known)
         if not origin.comment:
             facts += note_entries(heard, where, situation.known)
     return Decision(tuple(facts)) if facts else NOTHING
@@ -180,7 +190,20 @@ def _named(
         )
         upstream = found[1] in known.items and (claim.waits or required)
         if upstream or name_lookup.foreign(claim.mention, where, known) is None:
-            yield claim, found[1]
+            yield (
+                _without_pull_as_parent(claim, heard.incoming.origin.item, found[1], known),
+                found[1],
+            )
+
+
+def _without_pull_as_parent(
+    claim: LinkStatement, item: IssueId, named: IssueId, known: State
+) -> LinkStatement:
+    """Return ``claim``, or a plain mention if it would make a pull request the parent of an issue."""
+    source, target = (named, item) if claim.inverse else (item, named)
+    if has_pull_as_parent(Link(source, claim.relation, target), known):
+        return replace(claim, relation=Relation.RELATES, inverse=False)
+    return claim
 
 
 def _missing(

@@ -19,6 +19,7 @@ from bot.orchestrator.rules.link import link
 from bot.orchestrator.rules.link_limit import partly
 from bot.orchestrator.rules.refresh import refresh
 from bot.orchestrator.rules.track import track
+from bot.orchestrator.rules.transfer import confirm_arrived_description
 from bot.record.action import Action
 from bot.record.fact import ItemObserved
 from bot.record.inbound import CommentWritten, Inbound, TextDue
@@ -32,7 +33,7 @@ RULES_VERSION = 9
 
 Rule = Callable[[Inbound, Situation], Decision]
 
-RULES = Registry[Rule](crossed, activity, track, partly, link, command)
+RULES = Registry[Rule](crossed, activity, confirm_arrived_description, track, partly, link, command)
 
 LAST_RULES = Registry[LastRule](refresh)
 

@@ -6,6 +6,7 @@ from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
 from bot.state.model import Proof, State
 from bot.vocabulary import Relation
+from bot.work.pulls import has_pull_as_parent
 
 
 def guesses(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
@@ -13,7 +14,7 @@ def guesses(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
     found: dict[Link, Proof] = {}
     for mention in mentions:
         for link, proof in _guessed(mention, state) if mention.relation is Relation.RELATES else ():
-            if link not in state.links:
+            if link not in state.links and not has_pull_as_parent(link, state):
                 found.setdefault(link, proof)
     return found
 

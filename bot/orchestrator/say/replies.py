@@ -304,11 +304,15 @@ def _proof(proof: Proof, audience: Audience) -> Markdown:
     say, comment = TEXTS[audience.language], proof.origin.comment
     words = audience.words(proof.words.text)
     quote = quoted(words[proof.words.start : proof.words.end]) if words is not None else ""
+    if proof.clue:
+        place = say.inferred_place(clue=proof.clue.value)
+    else:
+        place = say.place(comment=comment_of(comment)[0].value if comment else "")
     return say.proof(
         login=proof.provenance.login,
         right=proof.provenance.right.name.lower(),
         words=Markdown(quote),
-        place=say.place(comment=comment_of(comment)[0].value if comment else ""),
+        place=place,
         name=audience.name(proof.origin.item),
     )
 

@@ -191,17 +191,18 @@ class Entries:
             work.context.words.keep(batch.new)
             if batch.texts:
                 texts = (work.context.words(one.text) or "" for one in batch.texts)
-                await self._prepare(batch.texts[0].by, texts)
+                await self.prepare(batch.texts[0].by, texts)
             await work.say_page(what, batch)
 
-    async def _prepare(self, writer: Actor, texts: Iterable[str]) -> None:
+    async def prepare(self, writer: Actor, texts: Iterable[str]) -> None:
+        """Fetch the rights, and the repositories, that the decisions about ``texts`` need."""
         await self.rights(writer)
         await self.work.way.prepare(self.work.home.snapshot, texts)
 
     async def _item(self, found: ItemRead) -> None:
         work = self.work
         if found.body and most_mentions(found.body):
-            await self._prepare(found.author, [found.body])
+            await self.prepare(found.author, [found.body])
         texts = work.texts(Place(work.repo, found.number))
         item, since = texts.item(found), found.closed_at
         written = ItemWritten(
@@ -213,7 +214,7 @@ class Entries:
     async def _comment(self, name: str, found: CommentRead, body: str) -> None:
         work = self.work
         item = work.state.items[IssueId(work.repo, found.number)]
-        await self._prepare(found.author, [body])
+        await self.prepare(found.author, [body])
         texts = work.texts(Place(work.repo, found.number, found.id))
         fields = found.author, texts.lay_aside(body), found.created_at, found.updated_at
         written = CommentWritten(

@@ -28,6 +28,7 @@ from bot.orchestrator.runtime.failures import park
 from bot.orchestrator.sync.import_differences import find_gone
 from bot.orchestrator.sync.import_entries import Entries
 from bot.orchestrator.sync.import_piece import Import, Job, Piece
+from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import Relations
 from bot.record.inbound import ImportEnded
 from bot.record.listed import ImportStep, Query
@@ -89,6 +90,7 @@ class Importer:
             await work.way.run_all(self._bodies, *self._other_lists())
         if lists.followed != lists.read:
             await self.entries.unknown_rights()
+            await PullImporter(self.entries, partial(self._read, PULLS)).run()
             work.context.unknown_rights.discard(work.repo)
             if work.changed is None:
                 await self._follow()

@@ -13,7 +13,14 @@ from bot.orchestrator.inputs.page_parts import is_overtaken, parts, removed_afte
 from bot.orchestrator.runtime.context import Context
 from bot.record import codec
 from bot.record.inbound import Actor, Inbound, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.listed import ImportStep, ListedItem, ListedRelation, ListedText, PageListed
+from bot.record.listed import (
+    ImportStep,
+    ListedItem,
+    ListedPull,
+    ListedRelation,
+    ListedText,
+    PageListed,
+)
 from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
 from bot.state.imports import is_scan, scan_installation
@@ -93,6 +100,7 @@ class Batch:
     relations: list[ListedRelation] = field(default_factory=list)
     step: ImportStep | None = None
     new: list[Text] = field(default_factory=list)
+    pulls: list[ListedPull] = field(default_factory=list)
 
     @property
     def is_large(self) -> bool:
@@ -105,6 +113,7 @@ class Batch:
             [(one.origin, one.at) for one in self.texts],
             [one.link for one in self.relations],
             self.step,
+            *(pull.item for pull in self.pulls),
         )
         return sha256(codec.dump(parts)).hexdigest()[:8]
 
@@ -174,12 +183,12 @@ class Import:
     async def say_page(self, what: str, batch: Batch, sender: Actor = NOBODY) -> None:
         """Log ``batch`` as one entry. If that is parked, log each part alone, so that only the bad one is."""
         batch = self._without_gone(batch)
-        if not (batch.items or batch.texts or batch.relations or batch.step):
+        if not (batch.items or batch.texts or batch.relations or batch.pulls or batch.step):
             return
         name = f"{what}/{self.state.applied}/{batch.name()}"
         head = self.source(sender), self.since, batch.seen
         listed = tuple(batch.items), tuple(batch.texts), tuple(batch.relations)
-        page = PageListed(*head, *listed, batch.step)
+        page = PageListed(*head, *listed, batch.step, tuple(batch.pulls))
         await self.say(Piece(name, page, tuple(batch.new)))
         await self._take_apart(self._cause(name))
 
@@ -221,6 +230,7 @@ class Import:
                 for one in batch.new
                 if one.place and stays(IssueId(one.place.repo, one.place.number))
             ],
+            [pull for pull in batch.pulls if stays(pull.item)],
         )
 
     def _cause(self, name: str) -> str:

@@ -60,8 +60,13 @@ class Sentences(LogText):
                 return f"ecos edited lines of {self.item(item.id)}"
             case ItemWritten(_, item, imported=True):
                 return f"listed: {self.item(item.id)}"
-            case PageListed(source, _, _, items, texts, relations):
-                counts = {"items": items, "texts": texts, "relations": relations}
+            case PageListed(source, _, _, items, texts, relations, _, pulls):
+                counts = {
+                    "items": items,
+                    "texts": texts,
+                    "relations": relations,
+                    "pull requests": pulls,
+                }
                 summary = ", ".join(f"{name}: {len(some)}" for name, some in counts.items() if some)
                 name = source.repository.name if source.repository else "a repository"
                 return f"listed in {name}: {summary or 'nothing new'}"

@@ -61,7 +61,7 @@ def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
     for origin, there in texts.items():
         graph.place(branch, there, _retold(branch.statements[origin], item, to))
     for link in branch.links_of.get(item, ()):
-        moved = _moved(link, item, to)
+        moved = move_link(link, item, to)
         if moved.source != moved.target:
             _join(branch, moved, _carried(branch, link, texts, item, to), index)
     _lead(branch, item, to, index)
@@ -80,14 +80,14 @@ def carry_replies(branch: State, item: IssueId, to: IssueId, index: Index) -> No
     graph.touch(branch, to, index)
 
 
-def _moved(link: Link, item: IssueId, to: IssueId) -> Link:
+def move_link(link: Link, item: IssueId, to: IssueId) -> Link:
     source, target = (to if end == item else end for end in (link.source, link.target))
     return Link(source, link.relation, target)
 
 
 def _retold(statement: Statement, item: IssueId, to: IssueId) -> Statement:
     """``statement`` with ``to`` in place of ``item``."""
-    renamed = (replace(one, link=_moved(one.link, item, to)) for one in statement.evidence)
+    renamed = (replace(one, link=move_link(one.link, item, to)) for one in statement.evidence)
     evidence = tuple(one for one in renamed if one.link.source != one.link.target)
     return replace(statement, evidence=evidence)
 

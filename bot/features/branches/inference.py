@@ -1,0 +1,91 @@
+"""Infers the issues that a maintainer's pull request implements, from its title or its branch and description."""
+
+from collections.abc import Iterator
+from operator import attrgetter
+
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.pull_clues import PullClues
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.upstream import is_upstream
+from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.record.inbound import Inbound, ItemSnapshot
+from bot.record.link import Clue, Inference, Link, LinksInferred, Origin, Provenance
+from bot.record.text import Span
+from bot.state import graph
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.vocabulary import IssueId, ItemKind, Permission, Relation
+
+
+def infer_links(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the inferred links of each pull request for which they changed."""
+    facts = tuple(filter(None, (_infer_for_pull(clues, situation) for clues in situation.pulls)))
+    return Decision(facts) if facts else NOTHING
+
+
+def _infer_for_pull(clues: PullClues, situation: Situation) -> LinksInferred | None:
+    state = situation.known
+    pull = state.items.get(clues.pull.id)
+    if pull is None or pull.title not in clues.titles:
+        return None  # The title was erased, or a newer one is about to arrive.
+    earlier = [*graph.inferred_proofs(state, pull.id)]
+    earlier_rights = {proof.provenance.right for _, proof in earlier}
+    current_right = situation.right(pull.author.id, pull.id.repo)
+    right = max((current_right, *earlier_rights), key=attrgetter("value"))
+    inferences: tuple[Inference, ...] = ()
+    if right.covers(Permission.TRIAGE) or right is Permission.UNKNOWN:
+        found = (*_infer_from_title(pull, clues, state), *_infer_from_branch(clues, state))
+        inferences = tuple(inference for inference in found if _may_infer(inference.link, state))
+    old = {(link, proof.words, proof.provenance.right) for link, proof in earlier}
+    if old == {(inference.link, inference.words, right) for inference in inferences}:
+        return None
+    provenance = Provenance(pull.author.id, pull.author.login, right)
+    return LinksInferred(pull.id, provenance, pull.updated_at, inferences)
+
+
+def _infer_from_title(pull: ItemSnapshot, clues: PullClues, state: State) -> Iterator[Inference]:
+    home = state.repositories[pull.id.repo].snapshot
+    for mention in clues.titles[pull.title]:
+        if found := name_lookup.look_up(mention, home, state):
+            link = Link(pull.id, Relation.IMPLEMENTS, found[1])
+            yield Inference(link, Span(pull.title, mention.start, mention.end), Clue.TITLE)
+
+
+def _infer_from_branch(clues: PullClues, state: State) -> Iterator[Inference]:
+    pull = clues.pull.id
+    branches = BRANCHES.of(state).get(pull)  # This decision may have fetched them.
+    issue = IssueId(pull.repo, clues.branch_number or (branches.number if branches else 0))
+    mention = state.links.get(Link(pull, Relation.RELATES, issue))
+    for proof in mention.proofs if mention else ():
+        if proof.origin == Origin(pull):
+            yield Inference(Link(pull, Relation.IMPLEMENTS, issue), proof.words, Clue.BRANCH)
+
+
+def _may_infer(link: Link, state: State) -> bool:
+    """Whether the target is an issue of the ecosystem to which the description states no relation."""
+    target = state.items.get(link.target)
+    if target is None or target.kind is not ItemKind.ISSUE or is_upstream(target.id, state):
+        return False
+    description = state.statements.get(Origin(link.source))
+    return all(
+        evidence.link.relation is Relation.RELATES
+        for evidence in (description.evidence if description else ())
+        if other_end(evidence.link, link.source) == target.id
+    )
+
+
+def _describe(fact: LinksInferred, log: LogText) -> str:
+    if not fact.inferences:
+        return f"the title and the branch of {log.item(fact.pull)} no longer imply a link"
+    links = "; ".join(
+        f"{log.link(inference.link)}, by its {inference.clue}, with {log.words(inference.words)}"
+        for inference in fact.inferences
+    )
+    return f"the pull request of {who(fact.provenance)} implies {links}"
+
+
+FOLD = Fold(LinksInferred, lambda branch, fact, index, now: graph.infer_links(branch, fact, index))
+SENTENCE = LogDescription(LinksInferred, _describe)

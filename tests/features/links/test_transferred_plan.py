@@ -1,0 +1,36 @@
+"""A plan keeps its work when it moves to a repository where its writer has no role."""
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.vocabulary import RepoName
+from bot.work.status import for_readers
+from tests.features.branches.harness import HOME, settle
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import ReplicaHarness, place
+
+
+@pytest.mark.parametrize("way", ["webhooks", "reversed webhooks", "polling"])
+@pytest.mark.parametrize(
+    ("author", "comment", "parts"),
+    [("tom", "Thanks", 1), ("stranger", "/ecos confirm #31", 1), ("stranger", "Thanks", 0)],
+)
+def test_transferred_plan_keeps_exactly_its_confirmed_entries(
+    way: str, author: str, comment: str, parts: int
+) -> None:
+    replica = PollingHarness() if way == "polling" else ReplicaHarness()
+    plan = replica.open(author, "WAZAA", "Release", "## Sub-issues\n- [ ] #31")
+    settle(replica)
+    replica.say("anna", plan, comment)
+    settle(replica)
+
+    replica.act(
+        acts.TransferIssue("anna", HOME, place(plan).number, RepoName("gerivdb", "FLUENCE"))
+    )
+    if way == "reversed webhooks":
+        for webhook in reversed(replica.world.due_webhooks(replica.now)):
+            replica.receive(webhook)
+            replica.flow()
+    settle(replica)
+
+    assert len(for_readers(replica.state, None).parts(replica.id("FLUENCE#21"))) == parts

@@ -1,0 +1,79 @@
+"""The issues that titles and branch names of pull requests claim."""
+
+import pytest
+
+from bot.orchestrator.inputs.name_lookup import grammar_of
+from bot.record.observed import AppSeen
+from bot.state.model import State
+from bot.text.pull_names import read_branch_number, read_title
+from bot.vocabulary import UserId
+
+GRAMMAR = grammar_of(State(), AppSeen("ecos", UserId(1), "github.com"), None)
+
+
+def claimed_by(title: str) -> list[int]:
+    return [mention.number for mention in read_title(title, GRAMMAR)]
+
+
+@pytest.mark.parametrize(
+    "title",
+    [
+        "Round totals (#3)",
+        "Let users log in (#3)",
+        "#3: round totals",
+        "[#3] Round totals",
+        "fix(#3): round totals",
+        "Fix #3",
+        "Rounding for acme/shop#3",
+        "Part 2 of issue #3",
+        "Remove the workaround (#3)",
+        "Round totals (#3), after #4 and #5",
+        "Follow-up to #4, fixes #3",
+        "Correction de l'issue #3",
+        "Arrondir les totaux (ticket #3)",
+    ],
+)
+def test_title_that_names_an_issue_claims_it(title: str) -> None:
+    assert claimed_by(title) == [3]
+
+
+@pytest.mark.parametrize(
+    "title",
+    [
+        "Revert #3",
+        'Revert "Round totals (#3)"',
+        "Round taxes, follow-up to #3",
+        "Round taxes (#3 follow-up)",
+        "Round taxes (needs #3)",
+        "Round taxes (depends on #3, #4)",
+        "Unblocks #3",
+        "Prepare for #3",
+        "Fix a crash caused by #3",
+        "Round taxes (see also #3)",
+        "Round taxes (does not fix #3)",
+        "Suite de #3",
+        "Arrondir les taxes (nécessite l'issue #3)",
+        "Annule #3",
+        "Use the colour `#333`",
+    ],
+)
+def test_title_that_only_cites_an_issue_claims_nothing(title: str) -> None:
+    assert claimed_by(title) == []
+
+
+@pytest.mark.parametrize(
+    ("branch", "number"),
+    [
+        ("12-totals", 12),
+        ("fix/12-python-3", 12),
+        ("mira/issue12", 12),
+        ("totals_12", 12),
+        ("phase-2/#12-totals", 12),
+        ("release/1.2.0", 0),
+        ("mira-patch-1", 0),
+        ("revert-12-totals", 0),
+        ("oauth2", 0),
+    ],
+)
+def test_branch_name_gives_its_first_number_that_may_be_an_issue(branch: str, number: int) -> None:
+    assert read_branch_number(branch) == number
