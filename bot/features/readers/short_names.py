@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from bot.frozen import replace
 from bot.log.history import Reading
 from bot.orchestrator.inputs.name_lookup import names_in
-from bot.orchestrator.inputs.texts_to_reread import WINDOW, build_text_due
+from bot.orchestrator.inputs.texts_to_reread import REVEALED, WINDOW, build_text_due
 from bot.record import codec
 from bot.record.inbound import TextDue
 from bot.record.link import Origin
@@ -59,7 +59,8 @@ def find_revealed_texts(
                 if may_know(state, item.repo, where) and not may_know(before, item.repo, where)
             )
             if revealed:
-                yield f"revealed:{text_id}:{revealed[0]}", due
+                source = replace(due.source, delivery=REVEALED)
+                yield f"{REVEALED}:{text_id}:{revealed[0]}", replace(due, source=source)
 
 
 def is_policy_inherited(state: State, history: Reading) -> bool:

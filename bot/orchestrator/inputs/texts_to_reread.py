@@ -27,6 +27,8 @@ CHUNK = 100
 """Links of one entry, so that its decision stays far below the limit of an entry."""
 AGAIN = DeliveryId("again")
 """The delivery id for what no webhook brought."""
+REVEALED = DeliveryId("revealed")
+"""The delivery id for a text that names a repository which was hidden when the text was first read."""
 
 
 def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterator[TextDue | None]:

@@ -13,6 +13,7 @@ from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_
 from bot.orchestrator.inputs.moved_description import pass_on_confirmations
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
+from bot.orchestrator.inputs.texts_to_reread import REVEALED
 from bot.orchestrator.rules.blockers import note_blockers
 from bot.orchestrator.rules.entries import note_entries
 from bot.orchestrator.say.audience import other_end
@@ -80,9 +81,9 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
             if isinstance(inbound, TextDue) and before is not None:
                 # its links count with the author's earlier right, if that was higher
                 right = max(right, before.provenance.right, key=attrgetter("value"))
-                evidence = _added(
-                    _still_meant(before.evidence, heard), evidence, origin, situation.known
-                )
+                earlier = _still_meant(before.evidence, heard)
+                earlier = _drop_bare_numbers(inbound, earlier, evidence)
+                evidence = _added(earlier, evidence, origin, situation.known)
             provenance = Provenance(heard.incoming.by.id, heard.incoming.by.login, right)
             blockers = note_blockers(heard, evidence, where, situation.known)
             incoming = heard.incoming
@@ -123,6 +124,20 @@ def _still_meant(before: tuple[Evidence, ...], heard: ReadText) -> tuple[Evidenc
     return tuple(
         one for one in before if one.words.end not in ends or one.link.relation not in wrong
     )
+
+
+def _drop_bare_numbers(
+    due: TextDue, before: tuple[Evidence, ...], now: tuple[Evidence, ...]
+) -> tuple[Evidence, ...]:
+    """Drop the links that took ``vault #7`` for this repository's ``#7`` while ``vault`` was hidden."""
+    if due.source.delivery != REVEALED:
+        return before
+
+    def is_local(evidence: Evidence) -> bool:
+        return evidence.link.source.repo == evidence.link.target.repo
+
+    elsewhere = {evidence.words.end for evidence in now if not is_local(evidence)}
+    return tuple(old for old in before if not (is_local(old) and old.words.end in elsewhere))
 
 
 def _restored(known: State) -> Iterator[Fact]:

@@ -159,6 +159,19 @@ def test_policy_without_the_key_asks_nothing_and_the_named_line_joins(piece: str
     assert not names_piece(harness.wait(NOTICED).flow())
 
 
+def test_short_name_with_a_space_stops_meaning_the_own_repository_once_it_resolves() -> None:
+    harness = start_app(fail_lists(404))
+    harness.say("anna", "noor/core#2", "Uses app #1")
+    misread = ("core#2", "relates", "core#1")
+    assert misread in harness.flow().links()
+
+    harness.world.faults = NO_FAULTS
+
+    links = harness.wait(NOTICED).flow().links()
+    assert ("core#2", "uses", "app#1") in links
+    assert misread not in links
+
+
 def test_organization_is_joined_by_a_pattern_and_not_by_its_collaborators() -> None:
     harness = ReplicaHarness(policy=build_policy(), store=build_store("organization")).flow()
     assert not names_piece(harness)
