@@ -33,7 +33,7 @@ def open_pull(
 
 def import_anew(replica: ReplicaHarness) -> ReplicaHarness:
     """Start a replica with an empty ledger on the same GitHub."""
-    return PollingHarness(store=replace(replica.world.store, deliveries=Map()))
+    return ReplicaHarness(store=replace(replica.world.store, deliveries=Map())).flow()
 
 
 def status_of(replica: ReplicaHarness, item: Place = ISSUE) -> Status:

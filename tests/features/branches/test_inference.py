@@ -73,6 +73,7 @@ def test_pull_request_of_an_outsider_or_bot_leaves_the_issue_ready() -> None:
     replica = ReplicaHarness()
     open_pull(replica, "Sweep (#31)", "Refs: #31", by="stranger", fork=True, head="31-sweep")
     open_pull(replica, "Sweep (#31)", by="renobot")
+    assert all(link.relation != "implements" for link in replica.state.links)
     assert status_of(replica) is Status.READY
 
 
