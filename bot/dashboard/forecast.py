@@ -28,7 +28,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
 from bot.work.activity import DORMANT_WEEKS, Liveness, assess_activity, find_closed_parts_of_dropped
-from bot.work.plan import contained, end_of, has_work, progress
+from bot.work.plan import contained, end_of, has_work, list_open_tasks, progress
 from bot.work.reasons import Status
 from bot.work.status import Work
 
@@ -115,12 +115,11 @@ def forecast(
         return Forecast(say(message("This plan is closed.")))
     work = audience.work
     inside = contained(master, work)
-    plans = [master, *(item for item in inside if _is_inner_plan(item, work))]
+    plans = [master, *(item for item in inside if has_work(item, work))]
     items = {item for plan in plans for item in progress(plan, work).items} - {master}
     left = set(filter(work.is_open, items))
     items |= find_closed_parts_of_dropped(items, work)
-    tasks = (task for plan in filter(work.is_open, plans) for task in progress(plan, work).tasks)
-    unticked = [task for task in tasks if not task.ticked]
+    unticked = [task for tasks in list_open_tasks(master, work).values() for task in tasks]
     required = {work.original(item) for task in unticked for item in task.requires}
     required.update(blocker.item for blocker in work.blockers(master))
     waits = _waits({*left, *filter(work.is_open, required)}, audience)
@@ -200,10 +199,6 @@ def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> Histo
             finished.append(ended // DAY)
         kept.append(opened[-1])
     return History(*(tuple(sorted(days)) for days in lists))
-
-
-def _is_inner_plan(item: IssueId, work: Work) -> bool:
-    return has_work(item, work) or (item in work.masters and work.is_open(item))
 
 
 def _waits(left: set[IssueId], audience: Audience) -> Waits:

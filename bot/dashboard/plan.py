@@ -15,9 +15,9 @@ from bot.state.feature_tables.claims import taken
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId, Language
+from bot.work.endings import ending
 from bot.work.plan import contained
 from bot.work.reasons import Status, Why
-from bot.work.status import ending
 from bot.work.texts import as_data
 
 ROWS = 25

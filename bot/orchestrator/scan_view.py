@@ -6,28 +6,19 @@ their writers: otherwise a scan of other people's repositories would show nothin
 
 from collections.abc import Iterator
 from dataclasses import fields
-from itertools import product
 
 from bot.frozen import replace
-from bot.state.feature_tables.claims import marked
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.imports import SCANS, scanned
 from bot.state.model import LinkRecord, Proof, State
 from bot.state.repo_settings import masters
 from bot.state.views import ref_of
-from bot.text.skills import digest
 from bot.vocabulary import IssueId, ItemKind, Permission, Relation
+from bot.work.no_work import has_epic_label, is_discussion, is_standing_list
 from bot.work.status import Work, for_readers
 
 LISTED = 3
 """An issue that lists at least this many items is a plan."""
-_LABELS = frozenset(
-    digest(prefix + name)
-    for prefix, name in product(
-        ("", "c-", *map("".join, product(("type", "kind"), (":", ":-", "/")))),
-        ("epic", "tracking", "tracking-issue", "meta-issue", "master-issue", "umbrella", "roadmap"),
-    )
-)
 
 
 class _Counted(LinkRecord):
@@ -70,9 +61,7 @@ def _plans(work: Work) -> Iterator[IssueId]:
         )
     for item, known in state.items.items():
         if known.kind is ItemKind.ISSUE and (
-            not _LABELS.isdisjoint(marked(item, state).marks.labels)
-            or _has_parts(item, state)
-            or _has_list(item, work)
+            has_epic_label(item, state) or _has_parts(item, state) or _has_list(item, work)
         ):
             yield item
 
@@ -89,10 +78,16 @@ def _has_parts(item: IssueId, state: State) -> bool:
 def _has_list(item: IssueId, work: Work) -> bool:
     """Whether ``item`` lists enough: checkboxes count all that they name, other entries only their issues."""
     known, listed = ENTRIES.of(work.state).get(item), set[IssueId]()
-    for entry in known.entries if known else ():
+    if known is None or is_discussion(item, work.state) or is_standing_list(item, work):
+        return False
+    for entry in known.entries:
+        if entry.citing:
+            continue
         if entry.ticked is not None:
             listed.update(entry.items, entry.cites)
         else:
             found = filter(None, map(work.state.items.get, entry.items))
             listed.update(one.id for one in found if one.kind is ItemKind.ISSUE)
+        if entry.loose or entry.in_passing:
+            listed.difference_update(work.near(item).needed_by.keys() & entry.items)
     return len(listed) >= LISTED and len(listed & work.near(item).named.keys()) >= LISTED

@@ -152,27 +152,63 @@ class EvidenceStated(Fact):
 
 @dataclass(frozen=True, slots=True)
 class PlanEntry:
-    """An entry of a checklist, list or table, at offset ``start`` in its text. It has a checkbox or ``items``.
+    """An entry of a checklist, list or table, at offset ``start`` in its text.
 
-    ``items``: the items that it stands for. ``requires``: their dependencies. ``cites``: other items that it names.
-    ``loose``: it counts as work only in a master issue.
+    An entry that has no checkbox, no ``items`` and nothing ``unresolved`` is a goal.
     """
 
     start: int
     ticked: bool | None = None
     items: tuple[IssueId, ...] = ()
+    """The items that it stands for."""
     requires: tuple[IssueId, ...] = ()
+    """The dependencies of its items."""
     cites: tuple[IssueId, ...] = ()
+    """The other items that it names."""
     loose: bool = False
+    """It counts as work only in a master issue."""
+    end: int = 0
+    """The end of its first line; 0 in older logs."""
+    alternatives: tuple[tuple[IssueId, ...], ...] = ()
+    """Groups within ``requires``, of each of which one item is enough."""
+    in_passing: bool = False
+    """It names its items after other words."""
+    citing: bool = False
+    """Ordinary issues have such entries too, so it is no sign of a plan."""
+    unresolved: bool = False
+    """It stands for an item that was not found."""
+    requires_unresolved: bool = False
+    """It waits for an item that was not found."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlanStep:
+    """Work that a plan's order is about: the positions of ``entries``, and ``items`` that it names directly."""
+
+    entries: tuple[int, ...]
+    items: tuple[IssueId, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class PlanOrdering:
+    """The words from ``start`` to ``end`` of a plan put ``earlier`` before ``later``."""
+
+    earlier: PlanStep
+    later: PlanStep
+    start: int
+    end: int
 
 
 @kind("entries-read")
 class EntriesRead(Fact):
-    """The ``entries`` of ``text``, the description of ``item``. They replace those that it had."""
+    """What ``text``, the description of ``item``, lists. It replaces what was known; fields as in ``Entries``."""
 
     item: IssueId
     text: TextId | None
     entries: tuple[PlanEntry, ...]
+    criteria: tuple[PlanEntry, ...] = ()
+    order: tuple[PlanOrdering, ...] = ()
+    by_bot: bool = False
 
 
 @kind("commands-handled")

@@ -41,6 +41,40 @@ class Entry:
     requires: tuple[Mention, ...] = ()
     counts: Counts = Counts.NOWHERE
     blocks: tuple[Mention, ...] = ()
+    alternatives: tuple[tuple[Mention, ...], ...] = ()
+    """Groups within ``requires``, of each of which one item is enough."""
+    criterion: bool = False
+    """It is a box that says when the work is finished. It counts as work nowhere."""
+    goal: bool = False
+    """It lists work that is still to do, with neither a box nor an item."""
+    in_passing: bool = False
+    """It names the items that it stands for after other words."""
+    citing: bool = False
+    """Ordinary issues have such entries too, so it is no sign of a plan."""
+    unknown: bool = False
+    """It stands for something that only looks like an item, such as ``ap#1``."""
+    requires_unknown: bool = False
+    """It waits for something that only looks like an item."""
+
+    @property
+    def is_work(self) -> bool:
+        """Whether the entry counts as work, at least in a master issue."""
+        has_status = bool(self.stands) or self.ticked is not None
+        return self.counts is not Counts.NOWHERE and (has_status or self.goal or self.unknown)
+
+
+Node = int | Mention
+"""What an order is about: the position of an entry in its outline, or an item."""
+
+
+@dataclass(frozen=True, slots=True)
+class Ordering:
+    """The words ``source[start:end]`` put all of ``earlier`` before all of ``later``."""
+
+    earlier: tuple[Node, ...]
+    later: tuple[Node, ...]
+    start: int
+    end: int
 
 
 @dataclass(slots=True)
@@ -53,3 +87,5 @@ class Outline:
     aside: list[Mention] = field(default_factory=list)
     numbers: list[Mention] = field(default_factory=list)
     fenced: list[Mention] = field(default_factory=list)
+    criteria: list[Entry] = field(default_factory=list)
+    order: list[Ordering] = field(default_factory=list)

@@ -12,8 +12,14 @@ LONGEST = 120
 class Topic(Enum):
     WORK = "work"
     """Such as "Sub-issues" or "Phase 2"."""
+    PLAN = "plan"
+    """Such as "Plan" or "Goals": in a master issue its work, but not in a bug report."""
     MAYBE_WORK = "maybe work"
-    """Such as "Plan" or "Issues": in a master issue its work, but not in a bug report."""
+    """Such as "Issues" or "Status". It counts like ``PLAN``, but its lines may be mere reports."""
+    SCOPE = "scope"
+    """It counts like ``PLAN``, but ordinary issues cite their neighbours there."""
+    CRITERIA = "criteria"
+    """Such as "Definition of done" or "Sign-off". Its boxes say when the work is finished."""
     BLOCKERS = "blockers"
     """What the issue waits for. A master issue that ticks them off tracks them as its work."""
     STUCK = "stuck"
@@ -32,12 +38,27 @@ def _words(patterns: str) -> re.Pattern[str]:
 _TOPICS = (
     (Topic.STUCK, _words(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
     (
+        Topic.CRITERIA,
+        _words(
+            r"""(acceptance|success|exit|completion|done|release|validation) (criteria|criterion|conditions),
+            definition (of|de|du) \W*(done|ready|fini|termine), conditions of satisfaction,
+            (criteres?|regles?|conditions?) (d ?|de )(acceptation|succes|reussite|validation|sortie|fin|completion),
+            (validation|verification|acceptance|review|qa|sign ?off) check ?list,
+            (check ?list|liste) de (validation|verification|recette), proof of life,
+            ^\W*(done|complete|termine|fini) (when|quand|lorsque)\W*$,
+            ^\W*(\w+ )?sign ?offs?\W*$,
+            ^\W*(final |global |manual |tests? (&|and|et) )?(validations?|verifications?)( finales?| steps)?\W*$,
+            ^\W*(acceptance|acceptation|criteria|criteres|ac|dod|approvals?|approbations?|recette)\W*$,
+            ^\W*(test plan|plan de tests?|success metrics|how to (test|verify))\W*$"""
+        ),
+    ),
+    (
         Topic.EXCLUDED,
         _words(
             r"""depends? (on|de), blocked (by|on), waits? for, waiting (for|on), ^\W*(hard )?dependenc(y|ies)\W*$,
             ^\W*(requires|needs|blocks|parent|part of)\W*$, prerequisites?, out of scope, non goals?,
             not (in scope|planned|included), wont (do|fix), ^\W*dependances?\W*$, prerequis, prealables?,
-            bloquee? par, hors (du )?perimetre, non objectifs?,
+            bloquee? par, hors (du )?perimetre, non objectifs?, hors scope, ^\W*(out|excluded|exclus)\W*$,
             ^\W*(related|similar)( issues| prs| work)?\W*$, see also, voir aussi, connexes?"""
         ),
     ),
@@ -49,7 +70,8 @@ _TOPICS = (
             background, context, prior, previous, earlier, history, notes?,
             links?, resources, similar, duplicates?, alternatives?, questions?, risks?, motivation, why,
             inspiration, reproduce, known, future, later, lie(e|s|es), liens?, contexte,
-            historique, remarques?, doublons?, risques?, pourquoi, reproduire, plus tard"""
+            historique, remarques?, doublons?, risques?, pourquoi, reproduire, plus tard,
+            change ?log, release notes, what(s)? changed, journal des modifications"""
         ),
     ),
     (Topic.BLOCKERS, _words("blockers?, blocking issues, bloquants?")),
@@ -61,19 +83,30 @@ _TOPICS = (
             sous (tickets?|taches?), taches, a faire, enfants, travaux"""
         ),
     ),
+    (Topic.SCOPE, _words("scope, perimetre")),
+    (
+        Topic.PLAN,
+        _words(
+            r"""workstreams?, plan, planned, roadmap, backlog, steps?, milestones, deliverables, stories, epics,
+            breakdown, remaining, track \w, goals, objectives, etapes, livrables, feuille de route, chantiers?,
+            objectifs, prevue?s?, reste"""
+        ),
+    ),
     (
         Topic.MAYBE_WORK,
         _words(
-            r"""work, workstreams?, plan, roadmap, backlog, steps?, milestones, deliverables, stories, epics,
-            issues, tickets, prs, pull requests, scope, breakdown, implementation, remaining, progress, status,
-            done, next, tracking, track \w, goals, features, etapes, livrables, feuille de route, chantiers?,
-            travail, objectifs, perimetre, suivi, en cours, reste"""
+            r"""work, issues, tickets, prs, pull requests, implementation, progress, status, done, next, tracking,
+            features, travail, suivi, en cours"""
         ),
     ),
 )
 """The first that matches counts: "Related tasks" are remarks."""
 
 
+_NUMBERING = re.compile(r"^\W*(?:[0-9][0-9.]*\)?|[IVX]+[.)])\s+")
+_INTRODUCTION = re.compile(
+    rf"^(?:[#*_].{{1,{LONGEST}}}|.{{1,{LONGEST}}}(?::\s?|(?=\n[-=]{{3}})))$", re.MULTILINE
+)
 _COLUMN = re.compile(
     r"^[#*]+\W{0,9}(?:in progress|done|backlog|to ?do|ready|en cours|[àa] faire)\W{0,9}$",
     re.IGNORECASE | re.MULTILINE,
@@ -82,8 +115,9 @@ _COLUMN = re.compile(
 
 def topic_of(words: str) -> Topic:
     """The topic of a heading. The words before a colon or dash go first: "Phase 2: links" is a phase."""
-    first = re.split(r"[:(—–]| - ", words[:LONGEST], maxsplit=1)[0]
-    for text in (folded(one).replace("'", "") for one in (first, words[:LONGEST])):
+    heading = _NUMBERING.sub("", words[:LONGEST]).replace("'", "").replace("’", "")
+    first = re.split(r"[:(—–]| - ", heading, maxsplit=1)[0]
+    for text in map(folded, (first, heading)):
         for topic, pattern in _TOPICS:
             if pattern.search(text):
                 return topic
@@ -93,3 +127,8 @@ def topic_of(words: str) -> Topic:
 def is_board(source: str) -> bool:
     """Whether its headings sort work by status."""
     return bool(_COLUMN.search(source))
+
+
+def may_introduce_goals(source: str) -> bool:
+    """Whether ``source`` may have a heading such as "Tasks" or "Goals". It needs no parser."""
+    return any(topic_of(line) in (Topic.WORK, Topic.PLAN) for line in _INTRODUCTION.findall(source))

@@ -6,46 +6,63 @@ It never checks whether something is done: a tick is a person's statement. docs/
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
-from html import unescape
 from itertools import groupby
 
 from bot.text import headings
 from bot.text.address import is_addressed, whole_row
 from bot.text.entries import Counts, Entry, EntryKind, Outline
 from bot.text.headings import Topic, topic_of
-from bot.text.markdown.document import Block, Document, Line, Piece
-from bot.text.markdown.inline import ENTITY, Kind
+from bot.text.markdown.document import Block, Document, Line
+from bot.text.markdown.lists import (
+    find_checklist_lines,
+    find_heading_level,
+    find_marker,
+    is_introduction,
+    show_piece,
+)
 from bot.text.markdown.reader import LENGTH_LIMIT, read
 from bot.text.markdown.tasklists import unfenced
 from bot.text.mentions import Mention, most_mentions
+from bot.text.order.arrows import ARROW
+from bot.text.order.reader import read_order
 from bot.text.plain import plain
-from bot.text.plan_table import table_rows
+from bot.text.plan_table import is_tracking_table, table_rows
 from bot.text.relations import Grammar
 from bot.text.relations import grammar as plain_grammar
-from bot.text.roles import Named, Role, is_statement, roles
+from bot.text.roles import Named, Role, find_alternatives, is_statement, roles
 from bot.text.sentences.above import drop_lead_ins
 from bot.text.sentences.tables import tables_of
+from bot.text.unknown_roles import find_unknown_roles
 
-_ENTRY = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z")
-"""The end of what precedes the words of a list entry, with its checkbox if it has one."""
 _BOX = re.compile(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
 _LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
-_HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
 _STRUCK = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
 _FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
 """A box of an issue form: "I have read the FAQ"."""
+_FINISHED = re.compile(
+    r"[✅✔✓☑]|:(?:white|heavy)_check_mark:"
+    r"|(?:^|[(\[—–:-] ?)(?:done|completed?|fait|termin[ée]e?|none|n/a|aucune?)\W{0,3}$",
+    re.IGNORECASE,
+)
+"""The mark of a plain entry that needs no more work."""
+_WORDS = 200
+"""Code points of an entry that are compared with other words."""
 MOST_REQUIRED = 50
 """The most dependencies of an entry, including inherited ones."""
 _LABEL = 7
 """The level of a line that introduces a list, below those of headings."""
 _PLAIN = {
     Topic.WORK: Counts.EVERYWHERE,
+    Topic.PLAN: Counts.IN_MASTERS,
     Topic.MAYBE_WORK: Counts.IN_MASTERS,
+    Topic.SCOPE: Counts.IN_MASTERS,
     Topic.STUCK: Counts.IN_MASTERS,
 }
+_OF_GOALS = (Topic.WORK, Topic.PLAN)
+_WEAKER_THAN_WORK = (Topic.PLAN, Topic.MAYBE_WORK, Topic.SCOPE)
 _BOXED = {Topic.EXCLUDED: Counts.NOWHERE, Topic.BLOCKERS: Counts.IN_MASTERS}
 
 
@@ -55,8 +72,12 @@ def most_boxes(source: str) -> int:
 
 
 def may_list_work(source: str) -> bool:
-    """Whether ``source`` may have a checklist, or items in a list or table. It needs no parser."""
-    return bool(most_boxes(source) or (_LIST.search(source) and most_mentions(source)))
+    """Whether ``source`` may have a checklist, a list or table of items or goals, or an order. It needs no parser."""
+    if most_boxes(source):
+        return True
+    if most_mentions(source):
+        return bool(_LIST.search(source) or ARROW.search(source))
+    return bool(_LIST.search(source)) and headings.may_introduce_goals(source[:LENGTH_LIMIT])
 
 
 def outline(
@@ -75,16 +96,28 @@ def task_words(source: str, limit: int) -> dict[int, str]:
 
 
 def read_outline(document: Document, grammar: Grammar) -> Outline:
-    """The entries that may be work, without their words, and what follows from them for the links of the text."""
-    found = _Reader(document, grammar, 1, awaited=False).run()
-    counted = (one for one in found.entries if one.counts is not Counts.NOWHERE)
-    return replace(found, entries=[one for one in counted if one.stands or one.ticked is not None])
+    """Read the work, criteria and order of a plan, and what follows from them for the links of the text."""
+    reader = _Reader(document, grammar, _WORDS, awaited=False)
+    found = reader.run()
+    found.criteria = [entry for entry in found.entries if entry.criterion]
+    found.entries = [entry for entry in found.entries if entry.is_work]
+    found.order = read_order(reader.document, grammar, found)
+    # "#2 → #3" under "Dependencies" says nothing about the plan itself.
+    own = {mention for entry in found.entries for mention in entry.stands}
+    ordering_lines = {ordering.start for ordering in found.order} - {
+        entry.start for entry in found.entries
+    }
+    for line in reader.document.lines if own and ordering_lines else ():
+        if line.start in ordering_lines:
+            named = roles(line, reader.source, grammar)
+            found.aside += (mention for mention, _ in named if mention in own)
+    return found
 
 
 class _Reader:
     def __init__(self, document: Document, grammar: Grammar, limit: int, awaited: bool) -> None:
         self.source, self.blocks = unfenced(document.source)
-        self.lines = (read(self.source) if self.blocks else document).lines
+        self.document = read(self.source) if self.blocks else document
         self.grammar, self.limit, self.awaited = grammar, limit, awaited
         self.found = Outline()
         self.entries = self.found.entries
@@ -96,10 +129,12 @@ class _Reader:
         """(depth, index) of the list entries that lines may continue, outermost first."""
         self.stated = set[Mention]()
         """The dependencies that continuation lines of entries state."""
+        self.criterion_number = 0
+        """The last number of criteria that are counted as ``#1``, ``#2``."""
 
     def run(self) -> Outline:
-        lines = [one for one in self.lines if one.block is not Block.HTML]
-        boxed = _in_checklists(lines, self.source)
+        lines = [one for one in self.document.lines if one.block is not Block.HTML]
+        boxed = find_checklist_lines(lines, self.source)
         for tabled, group in groupby(lines, lambda line: line.block is Block.CELL):
             if tabled:
                 for table in tables_of([*group], self.source):
@@ -108,12 +143,22 @@ class _Reader:
             for line in drop_lead_ins(group, self.grammar):
                 self._line(line, boxed=line.start in boxed)
         self._pass_on()
+        self._drop_goals_with_work()
         work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]
         if not work:  # a list of steps, in which such a line speaks of the issue
             self.found.aside = [one for one in self.found.aside if one not in self.stated]
         elif len(work) == len(lines):  # nothing but a list of items
             self.entries[:] = (replace(one, counts=Counts.EVERYWHERE) for one in work)
         return self.found
+
+    def _drop_goals_with_work(self) -> None:
+        """A line with work nested in it only names a group."""
+        for entry in self.entries:
+            above = entry.under if entry.is_work else None
+            while above is not None:
+                if self.entries[above].goal:
+                    self.entries[above] = replace(self.entries[above], goal=False)
+                above = self.entries[above].under
 
     def _pass_on(self) -> None:
         """Propagate dependencies: an entry inherits those of its group or phase, and waits for its blockers."""
@@ -130,13 +175,19 @@ class _Reader:
             if more:
                 requires = tuple(dict.fromkeys((*entry.requires, *more)))[:MOST_REQUIRED]
                 self.entries[place] = replace(entry, requires=requires)
+            if above and (above.alternatives or above.requires_unknown):
+                self.entries[place] = replace(
+                    self.entries[place],
+                    alternatives=(*entry.alternatives, *above.alternatives)[:MOST_REQUIRED],
+                    requires_unknown=entry.requires_unknown or above.requires_unknown,
+                )
 
     def _line(self, line: Line, *, boxed: bool) -> None:
         start, end = whole_row(self.source, line.start)
         before = self.source[start : line.start]
         if is_addressed(self.source[start:end], self.grammar.slug):
             return
-        marker = _ENTRY.search(before)
+        marker = find_marker(line, self.source)
         while self.open and not _goes_on(line, marker is not None, self.open[-1][0]):
             self.open.pop()
         named = [*roles(line, self.source, self.grammar)]
@@ -145,18 +196,21 @@ class _Reader:
         if self._is_fenced(line):
             self.found.fenced += (one for one, _ in named)
         if line.block is Block.HEADING:
-            self._heading(line, named, _level(before, self.source[end : end + 400]))
+            self._heading(line, named, find_heading_level(line, self.source))
         elif self.open and self._belongs_above(line, named, marker):
-            self._more(self.open[-1][1], named, nested=marker is not None)
+            self._more(self.open[-1][1], line, named, nested=marker is not None)
         elif marker:
             self._leave(_LABEL + line.depth)
-            self._listed(line, named, marker["box"], boxed=boxed)
+            if marker["box"] and self._topic() is Topic.CRITERIA and not self._is_fenced(line):
+                self._add_criterion(line, named, marker["box"])
+            else:
+                self._listed(line, named, marker["box"], boxed=boxed)
         elif self._begins_a_phase(line):
-            self._more(len(self.entries) - 1, named, nested=False)
+            self._more(len(self.entries) - 1, line, named, nested=False)
         else:
             self._leave(_LABEL)
             self._add(EntryKind.REFERENCE, [line], named)
-            if not named and self._introduces(line):
+            if not named and is_introduction(line, self.source):
                 self.topics.append((_LABEL, self._topic_of(line)))
 
     def _is_sentence(self, line: Line) -> bool:
@@ -188,6 +242,23 @@ class _Reader:
         only_cites = bool(named) and not _standing(named, prose=False)
         return only_cites or self.entries[self.open[-1][1]].ticked is not None
 
+    def _add_criterion(self, line: Line, named: list[Named], box: str) -> None:
+        first = named[0][0] if named else None
+        # Some tools number their criteria as #1, #2.
+        is_number = first and line.text.startswith(f"#{first.number} ") and not line.anchors
+        if first and is_number and first.number in (1, self.criterion_number + 1):
+            self.criterion_number = first.number
+            self.found.numbers.append(first)
+            named = named[1:]
+        if not is_statement(line, self.source, self.grammar):
+            self.found.aside += (mention for mention, _ in named)
+        place = self._add(EntryKind.TASK, [line], named)
+        if place is not None:
+            is_struck = bool(_STRUCK.match(self.source, line.start))
+            entry = self.entries[place]
+            self.entries[place] = replace(entry, ticked=box in "xX", criterion=not is_struck)
+            self.open.append((line.depth, place))
+
     def _listed(self, line: Line, named: list[Named], box: str | None, *, boxed: bool) -> None:
         statement = is_statement(line, self.source, self.grammar)
         stands = _standing(named, prose=bool(box))
@@ -210,19 +281,35 @@ class _Reader:
         place = self._add(EntryKind.TASK if planned else EntryKind.REFERENCE, [line], named)
         if place is not None and planned:
             ticked = box in "xX" if box else None
-            entry = replace(self.entries[place], ticked=ticked, stands=stands, counts=counts)
-            self.entries[place] = entry
+            unknown = find_unknown_roles(line, self.source, self.grammar)
+            leads = first or Role.FIRST in unknown
+            self.entries[place] = replace(
+                self.entries[place],
+                ticked=ticked,
+                stands=stands,
+                counts=counts,
+                goal=not box and not stands and self._is_goal([line]),
+                in_passing=not leads,
+                citing=not (box and leads) and self._is_citing(explicit=leads or bool(box)),
+                unknown=Role.FIRST in unknown or (Role.APART in unknown and not first),
+            )
             self.open.append((line.depth, place))
-        if not box and not named and (self._introduces(line) or len(line.text.split()) <= 2):
+        if (
+            not box
+            and not named
+            and (is_introduction(line, self.source) or len(line.text.split()) <= 2)
+        ):
             self.topics.append((_LABEL + line.depth, self._topic_of(line)))
 
-    def _more(self, place: int, named: list[Named], *, nested: bool) -> None:
+    def _more(self, place: int, line: Line, named: list[Named], *, nested: bool) -> None:
         """Add a further line, or a ``nested`` entry without a box, to the entry at ``place``."""
         entry = self.entries[place]
-        own = _standing(named, prose=False) if entry.kind is EntryKind.TASK else ()
+        is_task = entry.kind is EntryKind.TASK and not entry.criterion
+        own = _standing(named, prose=False) if is_task else ()
         begins = nested and any(role is Role.FIRST for _, role in named)
         stands = (*entry.stands, *(own if begins or not entry.stands else ()))
-        if entry.counts is not Counts.NOWHERE and (entry.ticked is not None or stands):
+        is_work = entry.counts is not Counts.NOWHERE and (entry.ticked is not None or stands)
+        if is_work or entry.criterion:
             self.found.aside += (one for one, _ in named if one not in stands)
         mentions, requires = self._mentions(named), _having(Role.REQUIRED, named)
         self.stated.update(requires)
@@ -232,25 +319,70 @@ class _Reader:
             mentions=(*entry.mentions, *mentions),
             stands=stands,
             requires=(*entry.requires, *requires),
+            in_passing=entry.in_passing and not begins,
         )
+        self._note_requirements(place, line)
+
+    def _note_requirements(self, place: int, line: Line) -> None:
+        """Add the alternatives and the unknown dependencies that ``line`` states to the entry at ``place``."""
+        alternatives = [*find_alternatives(line, self.source, self.grammar)]
+        is_unknown = Role.REQUIRED in find_unknown_roles(line, self.source, self.grammar)
+        if alternatives or is_unknown:
+            entry = self.entries[place]
+            self.entries[place] = replace(
+                entry,
+                alternatives=(*entry.alternatives, *alternatives),
+                requires_unknown=entry.requires_unknown or is_unknown,
+            )
 
     def _table(self, table: Sequence[Sequence[Line]]) -> None:
         self.open.clear()
         topic = self._topic()
         other = Counts.IN_MASTERS if topic is Topic.OTHER else Counts.NOWHERE
         counts = _PLAIN.get(topic, other)
-        rows = table_rows(table, self.source, self.grammar)
+        rows = table_rows(table, self.source, self.grammar)[1:]
         of_work = counts is not Counts.NOWHERE and any(_standing(one.named) for one in rows)
+        citing = self._is_citing(explicit=topic in _PLAIN or is_tracking_table(table[0]))
         for row in rows:
             self.found.numbers += row.numbers
             stands = _standing(row.named) if of_work else ()
+            goal = not stands and self._is_goal(row.cells)
+            unknown = counts is not Counts.NOWHERE and row.unknown
             if of_work:
                 self.found.aside += (one for one, _ in row.named if one not in stands)
-            kind = EntryKind.TASK if stands and topic in _PLAIN else EntryKind.REFERENCE
-            if (place := self._add(kind, row.cells, row.named)) is not None and stands:
-                requires = (*self.entries[place].requires, *row.requires)
-                entry = replace(self.entries[place], stands=stands, counts=counts)
-                self.entries[place] = replace(entry, requires=requires)
+            is_task = (stands and topic in _PLAIN) or goal or unknown
+            kind = EntryKind.TASK if is_task else EntryKind.REFERENCE
+            place = self._add(kind, row.cells, row.named)
+            if place is not None and (stands or is_task):
+                entry = self.entries[place]
+                self.entries[place] = replace(
+                    entry,
+                    stands=stands,
+                    counts=counts,
+                    requires=(*entry.requires, *row.requires),
+                    alternatives=(*entry.alternatives, *row.alternatives),
+                    goal=goal,
+                    citing=citing,
+                    unknown=unknown,
+                    requires_unknown=entry.requires_unknown or row.requires_unknown,
+                )
+
+    def _is_goal(self, lines: Sequence[Line]) -> bool:
+        """Whether a line or row without a box and an item lists work that is still to do."""
+        if self._topic() not in _OF_GOALS or any(_FINISHED.search(line.text) for line in lines):
+            return False
+        parent = self.entries[self.open[-1][1]] if self.open else None
+        is_detail = parent is not None and parent.is_work
+        return not is_detail and not lines[-1].text.rstrip().endswith(":")
+
+    def _is_citing(self, *, explicit: bool) -> bool:
+        """Whether an entry here is no sign of a plan. ``explicit``: its own form says that it tracks an item."""
+        topic = self._topic()
+        if topic is Topic.WORK:
+            return False
+        if any(outer in (Topic.SCOPE, Topic.REMARKS) for _, outer in self.topics):
+            return True
+        return not explicit and topic is not Topic.PLAN
 
     def _topic_of(self, line: Line) -> Topic:
         topic = topic_of(line.text)
@@ -264,7 +396,9 @@ class _Reader:
         """The topic of the nearest heading, unless a line before the list has one."""
         found = Topic.OTHER
         for level, topic in self.topics:
-            weaker = topic is Topic.OTHER or (topic, found) == (Topic.MAYBE_WORK, Topic.WORK)
+            if found is Topic.CRITERIA and topic not in (Topic.WORK, Topic.EXCLUDED):
+                continue  # It names a group of criteria.
+            weaker = topic is Topic.OTHER or (found is Topic.WORK and topic in _WEAKER_THAN_WORK)
             found = found if weaker and level >= _LABEL else topic
         return found
 
@@ -285,12 +419,6 @@ class _Reader:
         while self.topics and self.topics[-1][0] >= level:
             self.topics.pop()
 
-    def _introduces(self, line: Line) -> bool:
-        """Whether ``line`` introduces a list: it is short, and ends with a colon or is bold."""
-        written = self.source[line.start : line.end]
-        bold = written.startswith(("**", "__")) and written.endswith(("**", "__"))
-        return len(line.text) <= headings.LONGEST and (bold or line.text.rstrip().endswith(":"))
-
     def _is_fenced(self, line: Line) -> bool:
         return any(start <= line.start < end for start, end in self.blocks)
 
@@ -299,7 +427,7 @@ class _Reader:
         mentions = self._mentions(named)
         if kind is EntryKind.REFERENCE and not mentions:
             return None
-        seen = ("".join(_seen(piece, self.source) for piece in one.pieces) for one in lines)
+        seen = ("".join(show_piece(piece, self.source) for piece in one.pieces) for one in lines)
         if not (words := plain(" · ".join(seen), self.limit)):
             return None
         above = self.open or self.headings
@@ -309,7 +437,10 @@ class _Reader:
         self.entries.append(
             Entry(kind, words, *span, None, mentions, under, (), requires, blocks=blocks)
         )
-        return len(self.entries) - 1
+        place = len(self.entries) - 1
+        for line in lines:
+            self._note_requirements(place, line)
+        return place
 
     def _mentions(self, named: Sequence[Named]) -> tuple[Mention, ...]:
         other = () if self.awaited else (Role.REQUIRED, Role.NOT_MEANT)
@@ -336,51 +467,3 @@ def _goes_on(line: Line, listed: bool, depth: int) -> bool:
     """Whether the line is inside an entry of this depth: a further line of it, or something below it."""
     inside = line.depth > depth or (line.depth == depth and not listed)
     return inside and line.block is not Block.HEADING
-
-
-def _in_checklists(lines: Sequence[Line], source: str) -> set[int]:
-    """The starts of the lines of all lists in which any entry has a checkbox."""
-    found = set[int]()
-    for lines_of_list in _lists(lines, source):
-        if any(box for _, box in lines_of_list):
-            found.update(line.start for line, _ in lines_of_list)
-    return found
-
-
-def _lists(lines: Sequence[Line], source: str) -> Iterator[list[tuple[Line, bool]]]:
-    """The entries of each list with those nested in it, and whether they have a box."""
-    entries: list[tuple[Line, bool]] = []
-    for line in lines:
-        marker = _ENTRY.search(source[whole_row(source, line.start)[0] : line.start])
-        if marker and line.block is Block.PARAGRAPH:
-            entries.append((line, bool(marker["box"])))
-        elif entries and line.depth < entries[0][0].depth:
-            yield entries
-            entries = []
-    yield entries
-
-
-def _level(before: str, after: str) -> int:
-    """A heading's level, from its signs or from the line that underlines it."""
-    hashes = _HASHES.search(before)
-    if hashes:
-        return len(hashes[1])
-    return 1 if after.lstrip("\r\n \t").startswith("=") else 2
-
-
-def _seen(piece: Piece, source: str) -> str:
-    """What a reader sees of a piece; nothing for images, comments and struck words."""
-    written = source[piece.start : piece.end]
-    match piece.kind:
-        case Kind.TEXT | Kind.SPACE:
-            return piece.text
-        case Kind.CODE:
-            return written.strip("`").strip(" ")
-        case Kind.BREAK if len(written) == 2 and written.startswith("\\"):
-            return written[1]
-        case Kind.BREAK if ENTITY.fullmatch(written):
-            return unescape(written)
-        case Kind.BREAK:
-            return " "
-        case Kind.TAG | Kind.MARK:
-            return " " if written.lower().startswith("<br") else ""

@@ -158,7 +158,7 @@ PHRASES = _table(
             Relation.COORDINATES,
             False,
             """
-            coordinates|coordinate with?, coordination issue|ticket? for|of,
+            coordinates with?, coordinate, coordination issue|ticket? for|of,
             coordonne, ticket? de coordination pour|de
             """,
         ),
@@ -166,7 +166,8 @@ PHRASES = _table(
         (
             Relation.RELATES,
             False,
-            "related to?, relates to, lie|liee a, en lien avec, ai|avons|viens de? ferme|fermer|corrige|resolu",
+            "related to?, relates to, coordinate with, "
+            "lie|liee a, en lien avec, ai|avons|viens de? ferme|fermer|corrige|resolu",
         ),
     )
 )

@@ -8,8 +8,9 @@ from dataclasses import dataclass
 from bot.text.markdown.document import Line
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar, folded
-from bot.text.roles import Named, Role, roles
+from bot.text.roles import Named, Role, is_choice, roles
 from bot.text.sentences.tables import column_of
+from bot.text.unknown_roles import find_unknown_roles
 
 _NUMBERS = re.compile(r"#|n[or°]?\.?|id|step|order|etape|ordre")
 _ISSUES = re.compile(
@@ -18,6 +19,7 @@ _ISSUES = re.compile(
 _REQUIRES = re.compile(
     r"\b(?:blocked (?:by|on)|blockers?|depend\w*|deps|requires|needs|after|waits for|prerequi\w+|bloquee? par|apres)\b"
 )
+_TRACKING = re.compile(r"\b(?:status|state|owner|assignee|tasks?|phase|statut|etat|taches?)\b")
 _REMARKS = re.compile(
     r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|part of|remarques?)\b"
 )
@@ -36,6 +38,19 @@ class Row:
     named: tuple[Named, ...]
     numbers: tuple[Mention, ...]
     requires: tuple[Mention, ...]
+    alternatives: tuple[tuple[Mention, ...], ...] = ()
+    """This field and the next two are those of an entry."""
+    unknown: bool = False
+    requires_unknown: bool = False
+
+
+def is_tracking_table(header: Sequence[Line]) -> bool:
+    """Whether a table has a column for the status, owner or dependencies of its rows."""
+    return any(is_dependency_column(cell) or _TRACKING.search(folded(cell.text)) for cell in header)
+
+
+def is_dependency_column(header: Line) -> bool:
+    return bool(_REQUIRES.search(folded(header.text)))
 
 
 def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -> list[Row]:
@@ -47,6 +62,7 @@ def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -
     waits = {at for at, words in header.items() if _REQUIRES.search(words)}
     column = _issue_column(header, named, waits | ({0} if numbered else set()))
     blocks = {at for at, words in header.items() if _BLOCKS.fullmatch(words)}
+    issue_columns = {column, *(at for at in header if _ISSUES.search(header[at]))} - waits
     labels = {str(number): nth for number, nth in numbered.items()} | _row_names(rows)
     own = [[one for one, role in row.get(column, ()) if role in _OWN] for row in named]
     issues = {one for row in own for one in row}
@@ -73,7 +89,23 @@ def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -
         awaited += (labels[word] for word in bare if word in labels)
         kept = tuple(one for one in row_mentions if one[0].start not in starts)
         requires = (one for row in awaited for one in own[row])
-        found.append(Row(table[nth + 1], kept, tuple(numbers), tuple(requires)))
+        cells = rows[nth]
+        unknown = {at: find_unknown_roles(cell, source, grammar) for at, cell in cells.items()}
+        found.append(
+            Row(
+                cells=table[nth + 1],
+                named=kept,
+                numbers=tuple(numbers),
+                requires=tuple(requires),
+                alternatives=tuple(
+                    tuple(mention for mention, _ in row[at])
+                    for at in sorted(waits & cells.keys())
+                    if is_choice(cells[at].text)
+                ),
+                unknown=any(Role.FIRST in unknown.get(at, ()) for at in issue_columns),
+                requires_unknown=any(map(unknown.get, waits)),
+            )
+        )
     return found
 
 

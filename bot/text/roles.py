@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 from enum import Enum
+from itertools import pairwise
 
 from bot.text.markdown.document import Line
 from bot.text.mentions import Mention, Sighting, sightings
@@ -29,7 +30,9 @@ class Role(Enum):
 
 
 _KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
-_JOINED = re.compile(r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE)
+JOINED = re.compile(r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE)
+_OR = re.compile(r"\b(?:or|ou)\b", re.IGNORECASE)
+_AND = re.compile(r"\b(?:and|et)\b|[&+]", re.IGNORECASE)
 _FIRST = re.compile(
     rf"\W*(?:(?:[a-z]+[ -]?)?[0-9][0-9a-z.]{{0,5}}\W+|[a-z][.):]\W*)?{_KIND}", re.IGNORECASE
 )
@@ -76,6 +79,22 @@ def roles(line: Line, source: str, grammar: Grammar) -> Iterator[Named]:
             yield one, Role.CITED if of_comment else role
 
 
+def find_alternatives(line: Line, source: str, grammar: Grammar) -> Iterator[tuple[Mention, ...]]:
+    """Find the dependencies of which ``line`` needs only one, as in ``(requires #2 or #3)``."""
+    if not _OR.search(line.text):
+        return
+    for group in _groups(line, source, grammar):
+        joints = " ".join(line.text[left.end : right.begin] for left, right in pairwise(group))
+        role = role_at(line.text, group[0].begin, group[-1].end, grammar)
+        if role is Role.REQUIRED and is_choice(joints):
+            yield tuple(seen.mention for seen in group)
+
+
+def is_choice(words: str) -> bool:
+    """Whether ``words`` join items with "or" alone."""
+    return bool(_OR.search(words)) and not _AND.search(words)
+
+
 def is_statement(line: Line, source: str, grammar: Grammar) -> bool:
     """Whether ``line`` begins like ``Blocked by #3`` or ``Part of #3``, and so names no work."""
     first = sightings(line, source, grammar)[:1]
@@ -97,7 +116,7 @@ def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
     groups: list[list[Sighting]] = []
     for seen in sightings(line, source, grammar):
         end = groups[-1][-1].end if groups else 0
-        if groups and _JOINED.fullmatch(line.text, end, max(end, seen.begin)):
+        if groups and JOINED.fullmatch(line.text, end, max(end, seen.begin)):
             groups[-1].append(seen)
         else:
             groups.append([seen])
@@ -137,7 +156,7 @@ def _role_of(words: list[str], grammar: Grammar) -> Role | None:
 
 def _last_words(text: str, begin: int) -> list[str]:
     before = text[max(0, begin - LONGEST_WORD) : begin].rstrip(" :：`[(")
-    before = _KIND_AT_THE_END.sub("", before).rstrip(" :(")
+    before = _KIND_AT_THE_END.sub("", before).rstrip(" :(").removesuffix(" either")
     return folded(before.replace("(", " ( ").replace(":", " ")).split()
 
 

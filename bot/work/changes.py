@@ -11,14 +11,16 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
 from bot.state.feature_tables.holds import HOLDS
-from bot.state.feature_tables.plans import DIGESTS, ENTRIES, SERVED, TRACKED
+from bot.state.feature_tables.plans import DIGESTS, ENTRIES, MATCHED, OVERRULED, SERVED, TRACKED
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId
-from bot.work.status import OUTSIDER_DAYS, Work, ending
+from bot.work.endings import ending
+from bot.work.plan import find_tied_items
+from bot.work.status import OUTSIDER_DAYS, Work
 
-_SPREADING = (MARKS, ENTRIES, SERVED, DIGESTS, WAIVED, BRANCHES)
+_SPREADING = (MARKS, ENTRIES, SERVED, MATCHED, OVERRULED, DIGESTS, WAIVED, BRANCHES)
 _OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, AGENT_RUNS, *HOLDS)
 TABLES: tuple[FeatureTable[IssueId, Any], ...] = (*_SPREADING, *_OWN)
 
@@ -88,6 +90,7 @@ def shape(item: IssueId, work: Work) -> object:
         known and known.is_open_pull and work.idle_days(item) < OUTSIDER_DAYS,
         (work.original(item), ending(work.original(item), state), [*near.originals]),
         (work.ancestors(item), [*work.wholes(item)], work.dropped_parents(item)),
+        (work.predecessors(item), [*work.stated_parents(item)], find_tied_items(item, work)),
         (work.needs(item), work.dependencies(item), work.unmet(item)),
         ([*work.references(item)], work.unresolved(item)),
         (ENTRIES.of(state).get(item), work.entries(item), BRANCHES.of(state).get(item)),
@@ -120,7 +123,7 @@ def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
         yield from work.heirs(item)
     yield from (*near.implements, *near.implemented_by)
     for one in work.stood_for(item):
-        for waiting in work.needed_by(one):
+        for waiting in work.followers(one):
             # Whether the parts of what waits are blocked also depends on what ``item`` belongs to.
             yield from (waiting, *work.heirs(waiting))
     yield from (end for link in near.unconfirmed for end in (link.source, link.target))

@@ -9,9 +9,10 @@ from bot.state.events import Transition
 from bot.state.feature_tables.claims import taken
 from bot.vocabulary import IssueId, RepoId
 from bot.work.changes import affected, changed, shape, touched
+from bot.work.dependencies import Dependency
 from bot.work.order import is_backlog
 from bot.work.reasons import STATUS_OF, Status, Why
-from bot.work.status import Dependency, Work, for_readers
+from bot.work.status import Work, for_readers
 
 Path = tuple[IssueId, Link]
 """A blocker, and the link by which an item or its ancestor depends on it."""

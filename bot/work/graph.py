@@ -3,20 +3,18 @@
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import Any, NamedTuple
+from typing import Any
 
-from bot.frozen import dataclass, replace
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
-from bot.state.feature_tables.plans import ENTRIES, SERVED
+from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import Proof, State
 from bot.state.repo_settings import masters
-from bot.vocabulary import IssueId, ItemKind, Relation, RepoId, TextId
+from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
+from bot.work.listing import Listing, read_listing
+from bot.work.near import Ends, Near
 from bot.work.pulls import has_pull_as_parent, may_be_parent, ties_pull_to_issue
-
-Ends = Mapping[IssueId, Link]
-"""Items, each with the link that leads to it."""
-NONE: Ends = {}
+from bot.work.sequence import PlanSequence, Precedence, read_sequence
 
 _ROLES = {
     Relation.PART_OF: ("parents", "parts"),
@@ -29,44 +27,7 @@ _ROLES = {
 """For each relation that matters to work, the field of :class:`Near` at its source, and that at its target."""
 
 
-class Near(NamedTuple):
-    """The other ends of one item's confirmed links. ``served_by``: its work besides parts.
-
-    ``named``: the items that its description names, and ``named_by`` the reverse; only for descriptions with entries.
-    ``unconfirmed``: links that only their source states, written by somebody without triage rights.
-    """
-
-    parents: Ends = NONE
-    parts: Ends = NONE
-    serves: Ends = NONE
-    served_by: Ends = NONE
-    needs: Ends = NONE
-    needed_by: Ends = NONE
-    originals: Ends = NONE
-    duplicates: Ends = NONE
-    closes: Ends = NONE
-    closed_by: Ends = NONE
-    implements: Ends = NONE
-    """At a pull request: the issues that it implements, whether that is stated or inferred."""
-    implemented_by: Ends = NONE
-    named: Ends = NONE
-    named_by: Ends = NONE
-    unconfirmed: Sequence[Link] = ()
-
-
 _UNLINKED = Near()
-
-
-@dataclass(frozen=True, slots=True)
-class _Listed:
-    """The entries of one plan. ``requires``: for each item in them, the dependencies that they state."""
-
-    entries: tuple[PlanEntry, ...]
-    requires: Mapping[IssueId, Ends]
-    required_by: Mapping[IssueId, Sequence[IssueId]]
-
-
-_NO_ENTRIES = _Listed((), {}, {})
 
 
 class Graph:
@@ -76,7 +37,8 @@ class Graph:
         self.state, self.sees = state, sees
         self._entries = ENTRIES.of(state)
         self._near: dict[IssueId, Near] = {}
-        self._listed: dict[IssueId, _Listed] = {}
+        self._listed: dict[IssueId, Listing] = {}
+        self._sequences: dict[IssueId, PlanSequence] = {}
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
         self.progresses: dict[IssueId, Any] = {}
         """The cache of :func:`bot.work.plan.progress`."""
@@ -103,14 +65,14 @@ class Graph:
     def is_linked(self, item: IssueId) -> bool:
         return self.near(item) is not _UNLINKED
 
-    def entries(self, plan: IssueId) -> tuple[PlanEntry, ...]:
+    def entries(self, plan: IssueId) -> Sequence[PlanEntry]:
         """The entries of ``plan`` that count. They name only visible items whose mention is confirmed, and the
-        parts that a split filed for them.
+        parts that a split filed for them or that have their words as a title.
         """
-        return self._list(plan).entries
+        return self.listing(plan).entries
 
     def parts(self, item: IssueId) -> Ends:
-        near, listed = self.near(item), self._list(item).requires
+        near, listed = self.near(item), self.listing(item).requires
         return {one: near.named[one] for one in listed} | {**near.parts} if listed else near.parts
 
     def parents(self, item: IssueId) -> Ends:
@@ -118,7 +80,7 @@ class Graph:
         if not near.named_by:
             return near.parents
         named = near.named_by.items()
-        return {one: link for one, link in named if item in self._list(one).requires} | {
+        return {one: link for one, link in named if item in self.listing(one).requires} | {
             **near.parents
         }
 
@@ -149,7 +111,7 @@ class Graph:
         near = self.near(item)
         found = near.needs
         for plan in near.named_by:
-            if more := self._list(plan).requires.get(item):
+            if more := self.listing(plan).requires.get(item):
                 links = self.state.links
                 found = {**more} | {
                     one: link
@@ -158,16 +120,52 @@ class Graph:
                 }
         return found
 
+    def find_part_link(self, item: IssueId, other: IssueId) -> Link | None:
+        """Find out whether one item is a part of the other. For an entry, the state has only a mention."""
+        if other in self.parents(item):
+            return Link(item, Relation.PART_OF, other)
+        return Link(other, Relation.PART_OF, item) if item in self.parents(other) else None
+
+    def stated_parents(self, item: IssueId) -> Iterator[IssueId]:
+        """The :meth:`parents` of ``item``, except those that are only inferred from an entry."""
+        for parent in self.parents(item):
+            if parent in self.near(item).parents or item in self.listing(parent).stated:
+                yield parent
+
+    def entries_for(self, item: IssueId) -> Iterator[tuple[IssueId, PlanEntry]]:
+        """The entries that name ``item`` as their work, each with its plan, as the description has them."""
+        for plan in sorted(self.near(item).named_by):
+            for entry in self.listing(plan).naming.get(item, ()):
+                yield plan, entry
+
+    def predecessors(self, item: IssueId) -> Mapping[IssueId, Precedence]:
+        """The items that the order of a plan puts right before ``item``."""
+        found: dict[IssueId, Precedence] = {}
+        for plan in sorted(self.parents(item), reverse=True):
+            found.update(self._sequence(plan).predecessors.get(item, {}))
+        return found
+
+    def successors(self, item: IssueId) -> Iterator[IssueId]:
+        """The inverse of :meth:`predecessors`."""
+        for plan in self.parents(item):
+            yield from self._sequence(plan).successors.get(item, ())
+
+    def _sequence(self, plan: IssueId) -> PlanSequence:
+        if (known := self._sequences.get(plan)) is None:
+            known = self._sequences[plan] = read_sequence(plan, self)
+        return known
+
     def with_needs(self) -> set[IssueId]:
-        """The items that may have :meth:`needs`. It reads all links."""
+        """The items that may have :meth:`needs` or :meth:`predecessors`. It reads all links."""
         found = {one.source for one in self.state.links if one.relation is Relation.DEPENDS_ON}
-        for known in self._entries.values():
+        for plan, known in self._entries.items():
+            found.update(self.parts(plan) if known.order else ())
             found.update(item for entry in known.entries if entry.requires for item in entry.items)
         return {one for one in found if self.sees(one.repo)}
 
     def needed_by(self, item: IssueId) -> Collection[IssueId]:
         near = self.near(item)
-        listed = (self._list(plan).required_by.get(item, ()) for plan in near.named_by)
+        listed = (self.listing(plan).required_by.get(item, ()) for plan in near.named_by)
         return {*near.needed_by}.union(*listed) if near.named_by else near.needed_by
 
     def _read(self, item: IssueId, links: Iterable[Link]) -> Near:
@@ -206,52 +204,11 @@ class Graph:
                 found["named_by"][other] = link
         return Near(**found, unconfirmed=unconfirmed)
 
-    def _list(self, plan: IssueId) -> _Listed:
+    def listing(self, plan: IssueId) -> Listing:
+        """What the description of ``plan`` lists, as it counts for this viewer."""
         if (known := self._listed.get(plan)) is None:
-            known = self._listed[plan] = self._read_list(plan)
+            known = self._listed[plan] = read_listing(plan, self)
         return known
-
-    def _read_list(self, plan: IssueId) -> _Listed:
-        near, known = self.near(plan), self._entries.get(plan)
-        if known is None:
-            return _NO_ENTRIES
-        entries: list[PlanEntry] = []
-        requires, required_by = dict[IssueId, dict[IssueId, Link]](), defaultdict(list)
-        filed = self._filed(plan, known.text)
-        for entry in known.entries:
-            if entry.loose and plan not in self.masters:
-                continue
-            items = tuple(one for one in entry.items if self._may_be_part(one, plan))
-            needed = {one: near.named[one] for one in entry.requires if one in near.named}
-            needed = {one: link for one, link in needed.items() if one not in items}
-            for item in filter(near.named.__contains__, items):
-                requires.setdefault(item, {}).update(needed)
-                for one in needed:
-                    required_by[one].append(item)
-            if entry.start in filed:
-                items = tuple(dict.fromkeys((*items, *filed[entry.start])))
-            if items or entry.ticked is not None:
-                entries.append(replace(entry, items=items, requires=tuple(needed)))
-        return _Listed(tuple(entries), requires, required_by)
-
-    def _filed(self, plan: IssueId, text: TextId) -> Mapping[int, Sequence[IssueId]]:
-        """The parts of ``plan`` that a split filed, by the start of their entry in ``text``."""
-        served, found = SERVED.of(self.state).get(plan), defaultdict[int, list[IssueId]](list)
-        for line in served.lines if served and served.text == text else ():
-            if line.item and line.item in self.near(plan).parts:
-                found[line.start].append(line.item)
-        return found
-
-    def _may_be_part(self, item: IssueId, plan: IssueId) -> bool:
-        """Whether a listed ``item`` is work of ``plan``: a list may also name the parent, or siblings."""
-        near = self.near(plan)
-        if item in near.parts or item in near.served_by:
-            return True
-        if item not in near.named or item in near.parents:
-            return False
-        theirs = self._entries.get(item) if item in near.named_by else None
-        mutual = theirs is not None and any(plan in one.items for one in theirs.entries)
-        return not mutual or plan in self.masters
 
 
 def own_proofs(link: Link, state: State) -> list[Proof]:

@@ -5,7 +5,9 @@ from collections.abc import Iterator
 
 from bot.frozen import dataclass
 from bot.record.fact import PlanEntry
-from bot.vocabulary import IssueId, ItemKind
+from bot.record.link import Origin
+from bot.state.feature_tables.plans import ENTRIES
+from bot.vocabulary import IssueId, ItemKind, Relation
 from bot.work.graph import reached
 from bot.work.reasons import Status
 from bot.work.status import Work
@@ -26,6 +28,12 @@ class Piece:
 @dataclass(frozen=True, slots=True)
 class Progress:
     pieces: tuple[Piece, ...]
+    criteria: tuple[PlanEntry, ...] = ()
+    """The boxes that say when the work is finished. They are no pieces."""
+
+    @property
+    def criteria_met(self) -> int:
+        return sum(bool(criterion.ticked) for criterion in self.criteria)
 
     def ended(self, end: Status | None) -> list[Piece]:
         return [one for one in self.pieces if one.end is end]
@@ -57,36 +65,69 @@ def progress(plan: IssueId, work: Work) -> Progress:
     """The entries in their order, then the other linked work, then the duplicates of other pieces."""
     known: Progress | None = work.progresses.get(plan)
     if known is None:
-        known = work.progresses[plan] = _progress(plan, work)
+        known = work.progresses[plan] = _count_progress(plan, work)
     return known
 
 
-def _progress(plan: IssueId, work: Work) -> Progress:
-    entries, pieces = work.entries(plan), list[Piece]()
+def _count_progress(plan: IssueId, work: Work) -> Progress:
+    entries = work.entries(plan)
+    known = filter(work.state.items.__contains__, sorted(work.work_of(plan)))
+    originals = {item: work.original(item) for item in known}
+    pulls = {item for item in originals if is_pull(item, work)}
+    issues = {*originals, *originals.values()} - pulls
+    solving = _find_solving_pulls(pulls, issues, work)
+    pieces: list[Piece] = []
     counted = {plan}
     for entry in entries:
-        if named := [one for one in entry.items if one in work.state.items]:
-            items = tuple(dict.fromkeys(map(work.original, named)))
-            # one pull request may do what several entries ask for
-            if not counted.issuperset(items) or all(is_pull(one, work) for one in items):
+        named = [item for item in entry.items if item in work.state.items]
+        items = tuple(dict.fromkeys(work.original(item) for item in named if item not in solving))
+        if items:
+            # One pull request may do what several entries ask for.
+            if not counted.issuperset(items) or all(is_pull(item, work) for item in items):
                 pieces.append(Piece(items, end_of(items, work), entry))
                 counted.update(items)
-        elif entry.ticked is not None:
+        elif not named and (entry.ticked is not None or entry.unresolved):
             pieces.append(Piece((), Status.DONE if entry.ticked else None, entry))
-    known = [*filter(None, map(work.state.items.get, sorted(work.work_of(plan))))]
-    linked = {one.id: work.original(one.id) for one in known}
-    pulls = {one.id for one in known if one.kind is ItemKind.PULL_REQUEST}
-    issues = {original for one, original in linked.items() if one not in pulls}
-    cited = {one for entry in entries for one in entry.cites}
-    solving = {one for one in pulls if one in cited or not issues.isdisjoint(work.near(one).closes)}
-    for item, original in linked.items():
+    solving |= pulls.intersection(item for entry in entries for item in entry.cites)
+    # A pull request that names several of the issues delivers them, although it may not close them.
+    solving.update(pull for pull in pulls if len(issues & _find_mentioned(pull, work)) > 1)
+    for item, original in originals.items():
         if original not in counted and item not in solving:
             pieces.append(Piece((original,), work.end(original)))
             counted.add(original)
-    twice = Counter(linked.values())
-    replaced = (one for one, original in linked.items() if original != one and twice[original] > 1)
-    pieces += (Piece((one,), Status.DROPPED) for one in replaced)
-    return Progress(tuple(pieces))
+    times = Counter(originals.values())
+    for item, original in originals.items():
+        if original != item and times[original] > 1:
+            pieces.append(Piece((item,), Status.DROPPED))
+    listed = ENTRIES.of(work.state).get(plan)
+    return Progress(tuple(pieces), listed.criteria if listed else ())
+
+
+def _find_solving_pulls(pulls: set[IssueId], issues: set[IssueId], work: Work) -> set[IssueId]:
+    """Find the ``pulls`` that are one piece with one of the ``issues``."""
+    return {
+        pull
+        for pull in pulls
+        if not issues.isdisjoint((*work.near(pull).closes, *work.near(pull).implements))
+    }
+
+
+def find_tied_items(item: IssueId, work: Work) -> set[IssueId]:
+    """For a pull request in a plan, find the items that decide whether it is a piece of its own."""
+    if not is_pull(item, work) or not work.wholes(item):
+        return set()
+    return {*work.near(item).closes, *work.near(item).implements, *_find_mentioned(item, work)}
+
+
+def _find_mentioned(pull: IssueId, work: Work) -> set[IssueId]:
+    """Find the visible items that the description of ``pull`` mentions without a relation."""
+    statement = work.state.statements.get(Origin(pull))
+    links = (evidence.link for evidence in (statement.evidence if statement else ()))
+    return {
+        link.target
+        for link in links
+        if link.relation is Relation.RELATES and work.sees(link.target.repo)
+    }
 
 
 def contained(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
@@ -125,11 +166,36 @@ def scope(plan: IssueId, work: Work) -> set[IssueId]:
     return {*filter(work.is_open, reached(plan, onward))}
 
 
-def can_be_closed(plan: IssueId, work: Work) -> bool:
+def list_open_tasks(plan: IssueId, work: Work) -> dict[IssueId, list[PlanEntry]]:
+    """List the open entries that have no issue, for ``plan`` and for each open plan inside it."""
+    inner = (
+        item
+        for item in contained(plan, work)
+        if work.is_open(item) and (item in work.masters or work.work_of(item))
+    )
+    return {
+        whole: [task for task in progress(whole, work).tasks if not task.ticked]
+        for whole in (plan, *inner)
+    }
+
+
+def is_work_done(plan: IssueId, work: Work) -> bool:
     """Whether ``plan`` is still open, although it has work, all of that is done, and nothing blocks it."""
     found = progress(plan, work)
     finished = work.is_open(plan) and 0 < found.total == found.done
-    return finished and not work.is_blocked(plan) and not scope(plan, work)
+    return finished and not (work.is_blocked(plan) or work.open_work(plan) or scope(plan, work))
+
+
+def list_loose_ends(plan: IssueId, work: Work) -> list[PlanEntry]:
+    """List what keeps ``plan`` open besides its work: open criteria, goals without work, and unresolved entries."""
+    listing = work.listing(plan)
+    criteria = (criterion for criterion in progress(plan, work).criteria if not criterion.ticked)
+    unresolved = (entry for entry in listing.entries if entry.unresolved)
+    return [*criteria, *listing.goals, *unresolved]
+
+
+def can_be_closed(plan: IssueId, work: Work) -> bool:
+    return is_work_done(plan, work) and not list_loose_ends(plan, work)
 
 
 def end_of(items: tuple[IssueId, ...], work: Work) -> Status | None:

@@ -38,6 +38,8 @@ class Why(StrEnum):
     ARCHIVED = "archived"
     WAITS = "waits"
     WAITS_FOR_DROPPED = "waits-for-dropped"
+    ORDER = "order"
+    """The order of a plan puts open work before it."""
     UNRESOLVED = "unresolved"
     """A text names a blocker that is missing, or hidden from the viewer."""
     OPEN_PULL = "open-pull"
@@ -49,6 +51,10 @@ class Why(StrEnum):
     TAKEN = "taken"
     OPEN_PARTS = "open-parts"
     MASTER = "master"
+    PARTS_DONE = "parts-done"
+    DISCUSSION = "discussion"
+    STANDING_LIST = "standing-list"
+    BARE_LIST = "bare-list"
     DIGEST = "digest"
     UPSTREAM = "upstream"
 
@@ -69,6 +75,7 @@ STATUS_OF = {
     Why.ARCHIVED: Status.ON_HOLD,
     Why.WAITS: Status.BLOCKED,
     Why.WAITS_FOR_DROPPED: Status.BLOCKED,
+    Why.ORDER: Status.BLOCKED,
     Why.UNRESOLVED: Status.BLOCKED,
     Why.OPEN_PULL: Status.IN_REVIEW,
     Why.SIDE_BRANCH: Status.IN_REVIEW,
@@ -77,6 +84,10 @@ STATUS_OF = {
     Why.TAKEN: Status.IN_PROGRESS,
     Why.OPEN_PARTS: Status.IN_PROGRESS,
     Why.MASTER: Status.IN_PROGRESS,
+    Why.PARTS_DONE: Status.IN_PROGRESS,
+    Why.DISCUSSION: Status.IN_PROGRESS,
+    Why.STANDING_LIST: Status.IN_PROGRESS,
+    Why.BARE_LIST: Status.IN_PROGRESS,
     Why.DIGEST: Status.IN_PROGRESS,
     Why.UPSTREAM: Status.IN_PROGRESS,
 }

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 from bot.frozen import dataclass
 from bot.record.link import Origin
 from bot.record.text import Span
+from bot.state.feature_tables.plans import ENTRIES
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State, Statement
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, Visibility
@@ -32,16 +33,32 @@ class BlockerReference:
 def read_references(
     item: IssueId, graph: Graph, is_done: Callable[[IssueId], bool]
 ) -> Iterator[BlockerReference]:
-    """Yield the references in the texts of ``item``, except those that are resolved for everybody who sees it."""
+    """Yield the references in the texts of ``item`` and in its entries, except those that all their readers resolve."""
+    for origin, words, targets in _find_blockers(item, graph, is_done):
+        repos = frozenset(target.repo for target in targets)
+        is_seen = origin.item.repo in repos or item.repo in repos
+        if not is_seen and not any(_is_public(repo, graph.state) for repo in repos):
+            yield BlockerReference(item, origin, words, repos)
+
+
+def _find_blockers(
+    item: IssueId, graph: Graph, is_done: Callable[[IssueId], bool]
+) -> Iterator[tuple[Origin, Span, list[IssueId]]]:
+    """Yield where each blocker of ``item`` is stated, with the items that resolve it."""
     state = graph.state
     for origin in state.origins_of.get(item, ()):
         statement = state.statements[origin]
-        if not statement.blockers or not statement.provenance.right.covers(Permission.TRIAGE):
-            continue
-        for words, targets in _find_targets(item, statement, is_done):
-            repos = frozenset(target.repo for target in targets)
-            if item.repo not in repos and not any(_is_public(repo, state) for repo in repos):
-                yield BlockerReference(item, origin, words, repos)
+        if statement.blockers and statement.provenance.right.covers(Permission.TRIAGE):
+            for words, targets in _find_targets(item, statement, is_done):
+                yield origin, words, targets
+    for plan, entry in graph.entries_for(item):
+        words = Span(ENTRIES.of(state)[plan].text, entry.start, entry.end)
+        found = graph.listing(plan).mentioned
+        done = [other for group in entry.alternatives for other in group if is_done(other)]
+        if entry.requires_unresolved:
+            yield Origin(plan), words, done
+        for required in entry.requires:
+            yield Origin(plan), words, [required, *done] if required in found else done
 
 
 def _find_targets(

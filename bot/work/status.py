@@ -1,77 +1,38 @@
-"""The status of an item, and the reasons for it. Every rule that changes a status is in this file."""
+"""The status of an item, and the reasons for it."""
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache, cached_property
 from operator import attrgetter
 
-from bot.frozen import dataclass
 from bot.record.action import BLOCKED_LABEL
-from bot.record.link import Link, Origin
+from bot.record.link import Origin
 from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.attempts import Need, need_of
-from bot.state.feature_tables.branches import has_change_of, is_on_side_branch
 from bot.state.feature_tables.claims import Stage, marked, taken
 from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.plans import DIGESTS
-from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.work import no_work
 from bot.work.closing import closings, list_issues_to_close
-from bot.work.graph import Graph, own_proofs, reached
+from bot.work.dependencies import Dependency, DependencyGraph
+from bot.work.endings import ending, is_dropped
+from bot.work.graph import reached
 from bot.work.reasons import STATUS_OF, Reason, Standing, Status, Why
 from bot.work.references import (
-    BlockerReference,
     explain_references,
-    is_text_waived,
-    read_references,
 )
 
 OUTSIDER_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
 
 
-@dataclass(frozen=True, slots=True)
-class Dependency:
-    """``of`` depends on ``item``, or on its duplicate ``named``. ``link`` has the evidence for that."""
-
-    of: IssueId
-    item: IssueId
-    named: IssueId
-    link: Link
-
-    @property
-    def listed_in(self) -> IssueId | None:
-        """The plan whose entry states the dependency, if any."""
-        ends = {self.link.source, self.link.target} - {self.named, self.of}
-        return ends.pop() if ends else None
-
-
 _READY = Standing(Status.READY)
 _ORDER = {why: nth for nth, why in enumerate(STATUS_OF)}
-
-
-def ending(item: IssueId, state: State) -> Why | None:
-    """How ``item`` ended; ``None`` while it is open, unknown, or on a side branch."""
-    known = state.items.get(item)
-    if known is None or known.state is ItemState.OPEN:
-        return None
-    if known.kind is ItemKind.PULL_REQUEST:
-        if is_on_side_branch(item, state):
-            return None
-        return Why.MERGED if known.state is ItemState.MERGED else Why.UNMERGED
-    return Why.NOT_PLANNED if marked(item, state).marks.not_planned else Why.COMPLETED
-
-
-def is_done(item: IssueId, state: State) -> bool:
-    return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DONE
-
-
-def is_dropped(item: IssueId, state: State) -> bool:
-    return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DROPPED
 
 
 def is_workable(item: IssueId, state: State) -> bool:
@@ -82,7 +43,7 @@ def is_workable(item: IssueId, state: State) -> bool:
     return known.kind is ItemKind.ISSUE and known.state is ItemState.OPEN
 
 
-class Work(Graph):
+class Work(DependencyGraph):
     """The model of work for one viewer, state and day. ``now`` defaults to the time of the newest entry."""
 
     def __init__(
@@ -90,10 +51,6 @@ class Work(Graph):
     ) -> None:
         super().__init__(state, sees)
         self.today = (now or state.recorded_at) // DAY
-        self._dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
-        self._unmet: dict[IssueId, tuple[Dependency, ...]] = {}
-        self._references: dict[IssueId, tuple[BlockerReference, ...]] = {}
-        self._ends: dict[IssueId, Status | None] = {}
         self._standings: dict[IssueId, Standing] = {}
         self._holds: dict[RepoId, Mapping[str, str]] = {}
 
@@ -102,22 +59,6 @@ class Work(Graph):
         """Also those that the viewer does not see. It reads all items."""
         is_open = ItemState.OPEN
         return [one for one in self.state.items.values() if one.state is is_open]
-
-    @property
-    def consulted(self) -> Collection[IssueId]:
-        """The items that the answers so far depend on."""
-        return self._near.keys() | self._ends
-
-    def end(self, item: IssueId) -> Status | None:
-        """Done or dropped, if ``item`` has an :func:`ending`. It reads no links, so it is faster than the status."""
-        if item not in self._ends:
-            why = ending(item, self.state)
-            self._ends[item] = STATUS_OF[why] if why else None
-        return self._ends[item]
-
-    def is_open(self, item: IssueId) -> bool:
-        known = self.state.items.get(item)
-        return known is not None and known.state is ItemState.OPEN
 
     def status(self, item: IssueId) -> Status:
         return self.standing(item).status
@@ -162,12 +103,30 @@ class Work(Graph):
             yield Reason(Why.ARCHIVED)
 
     def _blocked(self, item: IssueId) -> Iterator[Reason]:
-        groups: dict[tuple[Why, IssueId, IssueId | None], list[IssueId]] = {}
-        for one in self.blockers(item):
-            why = Why.WAITS_FOR_DROPPED if is_dropped(one.item, self.state) else Why.WAITS
-            groups.setdefault((why, one.of, one.listed_in), []).append(one.item)
-        for (why, holder, plan), items in groups.items():
-            yield Reason(why, tuple(items), None if holder == item else holder, plan=plan)
+        groups: dict[tuple[Why, IssueId, IssueId | None], list[Dependency]] = {}
+        for blocker in self.blockers(item):
+            why = Why.WAITS_FOR_DROPPED if is_dropped(blocker.item, self.state) else Why.WAITS
+            key = (Why.ORDER if blocker.order else why, blocker.of, blocker.listed_in)
+            groups.setdefault(key, []).append(blocker)
+        for (why, holder, plan), blockers in groups.items():
+            yield Reason(
+                why,
+                items=tuple(blocker.item for blocker in blockers),
+                through=None if holder == item else holder,
+                plan=plan,
+                quotes=tuple(blocker.order for blocker in blockers if blocker.order),
+            )
+
+    def _no_work(self, issue: IssueId) -> Iterator[Reason]:
+        """Yield why an issue that is no master issue and has no open part is nothing to start."""
+        if no_work.is_discussion(issue, self.state):
+            yield Reason(Why.DISCUSSION)
+        elif no_work.is_standing_list(issue, self):
+            yield Reason(Why.STANDING_LIST)
+        elif no_work.is_bare_list(issue, self):
+            yield Reason(Why.BARE_LIST)
+        elif self.is_linked(issue) and no_work.is_finished_epic(issue, self, self._counts_as_done):
+            yield Reason(Why.PARTS_DONE)
 
     def _under_way(self, item: IssueId) -> Iterator[Reason]:
         state, linked = self.state, self.is_linked(item)
@@ -183,6 +142,8 @@ class Work(Graph):
             yield Reason(Why.IMPLEMENTED, pulls)
         if linked and (parts := self.open_work(item)):
             yield Reason(Why.OPEN_PARTS, parts)
+        elif item not in self.masters and state.items[item].kind is ItemKind.ISSUE:
+            yield from self._no_work(item)
         if item in self.masters:
             yield Reason(Why.MASTER)
         if item in DIGESTS.of(state):
@@ -234,34 +195,6 @@ class Work(Graph):
         known = self.state.items.get(item)
         return self.today - moved_at(known, self.state) // DAY if known else 0
 
-    def original(self, item: IssueId) -> IssueId:
-        """The original of an item that was closed as a duplicate; for any other item, the item itself."""
-        if self.end(item) is not Status.DROPPED:
-            return item
-        at, seen = item, {item}
-        while (originals := self.near(at).originals) and is_dropped(at, self.state):
-            at = min(originals)
-            if at in seen:
-                return item
-            seen.add(at)
-        return at
-
-    def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
-        """As in the graph, and above an ancestor that was closed as a duplicate also its original."""
-        found = super().ancestors(item)
-        for whole in (queue := [*found]):
-            original = self.original(whole)
-            if original != item and original not in found:
-                above = {original: whole, **super().ancestors(original)}
-                new = {up: below for up, below in above.items() if up != item and up not in found}
-                found = {**found, **new}
-                queue += new
-        return found
-
-    def heirs(self, item: IssueId) -> list[IssueId]:
-        """The items that inherit blockers directly from ``item``: its parts, and those of its duplicates."""
-        return [part for whole in self.stood_for(item) for part in self.parts(whole)]
-
     def dropped_parents(self, item: IssueId) -> tuple[IssueId, ...]:
         """The dropped ancestors of ``item``; none if it also belongs to a plan that is still wanted."""
 
@@ -274,118 +207,6 @@ class Work(Graph):
         alive = reached(item, lambda one: (up for up in self.parents(one) if not given_up(up)))
         return () if any(not self.parents(one) for one in alive) else dropped
 
-    def dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
-        """The direct dependencies of ``item``, done or not. A part never waits for its ancestors."""
-        if (known := self._dependencies.get(item)) is None:
-            known = self._dependencies[item] = self._resolved(item, self.needs(item))
-        return known
-
-    def _resolved(self, item: IssueId, needs: Mapping[IssueId, Link]) -> tuple[Dependency, ...]:
-        if not needs:
-            return ()
-        wholes, found = self._exempt(item), dict[IssueId, Dependency]()
-        for named in sorted(one for one in needs if not self._is_spared(needs[one], item)):
-            target = self.original(named)
-            if target != item and target not in wholes and (named == target or target not in found):
-                found[target] = Dependency(item, target, named, needs[named])
-        return tuple(found.values())
-
-    def _is_spared(self, link: Link, item: IssueId) -> bool:
-        """Whether the dependency is not done, but each text that states it names an alternative that is done."""
-        record = self.state.links[link]
-        if link.relation is not Relation.DEPENDS_ON or link.source != item:
-            return False
-        if not any(one.either for one in record.proofs) or record.by_deed:
-            return False
-        done = {
-            (proof.origin, proof.either)
-            for other in self.state.links_of[item]
-            if other.relation is link.relation and other.source == item
-            if self.sees(other.target.repo) and is_done(self.original(other.target), self.state)
-            for proof in self.state.links[other].live
-            if proof.either
-        }
-        proofs = (*record.weighty, *own_proofs(link, self.state))
-        needless = all((one.origin, one.either) in done for one in proofs)
-        return needless and not is_done(self.original(link.target), self.state)
-
-    def _exempt(self, item: IssueId) -> Collection[IssueId]:
-        """The ancestors that ``item`` never waits for.
-
-        A pull request has none unless its own description says "Part of". Otherwise a comment could make its check
-        pass."""
-        known, origin = self.state.items.get(item), Origin(item)
-        if known is not None and known.kind is ItemKind.PULL_REQUEST:
-            links = (self.state.links[one] for one in self.near(item).parents.values())
-            return self.ancestors(item) if any(one.confirmed_at(origin) for one in links) else ()
-        return self.ancestors(item)
-
-    def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
-        """The :meth:`unmet` dependencies of an open item; none for a closed one."""
-        return self.unmet(item) if self.is_open(item) else ()
-
-    def is_blocked(self, item: IssueId) -> bool:
-        """Whether ``item`` has a blocker, resolved or not. It may be on hold as well."""
-        return bool(self.blockers(item) or self.unresolved(item))
-
-    def unresolved(self, item: IssueId) -> list[BlockerReference]:
-        """The :meth:`references` of an open item that this viewer cannot resolve, unless they are waived."""
-        return [
-            reference
-            for reference in (self.references(item) if self.is_open(item) else ())
-            if reference.is_unresolved(self.sees)
-            and not is_text_waived(item, reference.origin, self.state)
-        ]
-
-    def references(self, item: IssueId) -> Iterator[BlockerReference]:
-        """The references to blockers of ``item`` and of its open ancestors that some viewer cannot resolve."""
-        ancestors = filter(self.is_open, self.ancestors(item)) if self.is_linked(item) else ()
-        for holder in (item, *ancestors):
-            if holder not in self._references:
-                self._references[holder] = tuple(
-                    read_references(holder, self, self._counts_as_done)
-                )
-            yield from self._references[holder]
-
-    def _counts_as_done(self, item: IssueId) -> bool:
-        return is_done(self.original(item), self.state)
-
-    def unmet(self, item: IssueId) -> tuple[Dependency, ...]:
-        """The dependencies of ``item`` and of its open ancestors that are neither done nor waived."""
-        if (known := self._unmet.get(item)) is None:
-            needed = self._inherited(item)
-            known = self._unmet[item] = tuple(one for one in needed if self.holds_up(item, one))
-        return known
-
-    def paths_to_dependencies(self, item: IssueId) -> Iterator[Dependency]:
-        """The dependencies of ``item``, then of its ancestors. An ancestor's own work blocks none of its parts."""
-        yield from self.dependencies(item)
-        for whole in filter(self.is_open, wholes := self.ancestors(item)):
-            for needed in self.dependencies(whole):
-                inside = whole in self.ancestors(needed.item) or whole in self.wholes(needed.item)
-                if not inside and needed.item not in wholes:
-                    yield needed
-
-    def _inherited(self, item: IssueId) -> Sequence[Dependency]:
-        first: dict[IssueId, Dependency] = {}
-        for needed in self.paths_to_dependencies(item):
-            first.setdefault(needed.item, needed)
-        return [*first.values()]
-
-    def holds_up(self, item: IssueId, dependency: Dependency) -> bool:
-        waiver = WAIVED.of(self.state).get(item)
-        if waiver is not None:
-            since = self.state.links[dependency.link].since
-            if any(waiver.covers(one, since) for one in (dependency.item, dependency.named)):
-                return False
-        return not self.is_met(item, dependency)
-
-    def is_met(self, item: IssueId, dependency: Dependency) -> bool:
-        """Whether the dependency is done or, for a pull request, already merged into its head or base branch."""
-        return is_done(dependency.item, self.state) or has_change_of(
-            item, dependency.item, self.state
-        )
-
     def to_merge(self, pull: IssueId) -> Iterator[tuple[Dependency, IssueId | None]]:
         """The dependencies of ``pull`` for merging, done or not, each with the issue it is inherited from, if any.
 
@@ -396,12 +217,16 @@ class Work(Graph):
         own = [link for link in near.unconfirmed if link.source == pull]
         closed = {issue for issue, by in closings(pull, self).items() if by.closes}
         for issue in list_issues_to_close(pull, self):
-            needed = (one for one in self._inherited(issue) if one.item != pull)
+            needed = (one for one in self._gating(issue) if one.item != pull)
             yield from ((one, issue) for one in needed if one.item not in closed)
         needs = {link.target: link for link in own if link.relation is Relation.DEPENDS_ON}
-        for one in (*self._resolved(pull, needs), *self._inherited(pull)):
+        for one in (*self._resolved(pull, needs), *self._gating(pull)):
             if one.item not in closed or (one.of == pull and self._is_imposed(one)):
                 yield one, None
+
+    def _gating(self, item: IssueId) -> list[Dependency]:
+        """The own and inherited dependencies of ``item`` that may hold a gate."""
+        return [needed for needed in self._inherited(item) if not needed.order]
 
     def _is_imposed(self, dependency: Dependency) -> bool:
         """Whether somebody other than the pull request's author states the dependency, outside the description."""
@@ -429,20 +254,6 @@ class Work(Graph):
             return []
         blockers = (one.item for one in self.blockers(item) if self.is_open(one.item))
         return [*dict.fromkeys((*blockers, *self.open_work(item)))]
-
-    def stood_for(self, item: IssueId) -> Collection[IssueId]:
-        """``item`` and the duplicates that it stands for."""
-        if not self.near(item).duplicates:
-            return (item,)
-        duplicates = reached(item, lambda one: self.near(one).duplicates)
-        return (item, *(one for one in duplicates if self.original(one) == item))
-
-    def dependents(self, item: IssueId) -> list[IssueId]:
-        """The open items that ``item`` blocks, with the parts that it blocks through them."""
-        waiting = {other for one in self.stood_for(item) for other in self.needed_by(one)}
-        for one in [*waiting]:
-            waiting.update(reached(one, self.heirs))
-        return sorted(one for one in waiting if any(by.item == item for by in self.blockers(one)))
 
     def served(self, item: IssueId) -> list[IssueId]:
         """The open items whose :meth:`open_work` includes an open ``item``."""

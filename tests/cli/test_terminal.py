@@ -82,7 +82,7 @@ def test_a_large_plan_fits_on_the_screen_with_some_of_each_status(
         key: [item | {"status": key, "reasons": ["why " * 30]}] * sizes.get(key, 0)
         for key in (*sizes, "tasks", "dropped")
     }
-    counts = {key: len(rows) for key, rows in work.items()}
+    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0}
 
     plan = {"total": 452, "activity": "live", "state": "open", "work": work, "indirect": True}
 
@@ -166,7 +166,7 @@ def test_an_open_entry_is_not_done_because_a_ticked_one_has_its_words(
     }
     work |= {key: [] for key in ("in_progress", "waiting", "ready", "on_hold", "dropped")}
     plan = {"item": "acme/api#1", "url": "https://github.com/", "title": "Plan", "state": "open"}
-    counts = {key: len(rows) for key, rows in work.items()}
+    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0}
 
     screen.show_roll_up(
         {**plan, **counts, "total": 2, "activity": "live", "work": work, "indirect": False}

@@ -34,7 +34,7 @@ async def test_a_command_on_the_terminal_acts_through_the_running_bot(
 
         linked = await ecos(life.environment, *LINK)
         again = await ecos(life.environment, LINK[0], f"{LINK[1]}.", *LINK[2:])
-        status = await ecos(life.environment, "status", "WAZAA#29")
+        why = await ecos(life.environment, "why", "WAZAA#29")
         unlinked = await ecos(life.environment, *UNLINK)
         wrong = await ecos(life.environment, "link", "FLUENCE#4000", "from", "WAZAA#29")
         unknown = await ecos(life.environment, "link", "FLUENCE#20", "as", "foo")
@@ -45,7 +45,7 @@ async def test_a_command_on_the_terminal_acts_through_the_running_bot(
         f"Linked: WAZAA#29 depends on FLUENCE#20. To take it back, write `/ecos {' '.join(UNLINK)}`.\n",
     )
     assert again[:2] == (0, "Nothing to do: WAZAA#29 depends on FLUENCE#20 already.\n")
-    assert "linked by command by " in status[1]
+    assert "linked by command by " in why[1]
     assert unlinked[0] == 0
     assert unlinked[1].startswith("Link removed: ")
     assert wrong[0] == 1

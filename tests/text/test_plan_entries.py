@@ -11,7 +11,7 @@ def work(source: str) -> str:
     """Each entry as its numbers, then ``<`` and those that it requires; ``?`` if it counts in master issues only."""
     outline = reading_of(source, grammar(), plan=True).outline
     return " ".join(
-        ("+".join(str(one.number) for one in entry.stands) or "box")
+        ("+".join(str(one.number) for one in entry.stands) or ("goal" if entry.goal else "box"))
         + "".join(f"<{one.number}" for one in entry.requires)
         + "?" * (entry.counts is Counts.IN_MASTERS)
         for entry in (outline.entries if outline else ())
@@ -71,13 +71,13 @@ def test_an_entry_of_a_checklist(entry: str, found: str) -> None:
     ("source", "found"),
     [
         ("## Sub-issues\n- **Track A:**\n  - A1 (#1) — x\n  - A2 (#2)\n- #3", "1 2 3"),
-        ("## Phase 2: links\n1. #1\n2. The lexer #2\n3. Tell people", "1 2"),
+        ("## Phase 2: links\n1. #1\n2. The lexer #2\n3. Tell people", "1 2 goal"),
         ("**Tâches :**\n- #1", "1"),
         ("## Tasks\n- #1\n  - see #2\n### Related\n- #3", "1"),
         ("## Tasks\n- #1\n\nRelated:\n- #2", "1"),
         ("## Tasks\n- #1\n- Notes:\n  - #2\n- #3", "1 3"),
         ("## Tasks\n### Backend\n- #1", "1?"),
-        ("## Plan\n- #1\n- reuse what #2 added there", "1?"),
+        ("## Plan\n- #1\n- reuse what #2 added there", "1? goal?"),
         ("We need these:\n- #1\n- #2", "1? 2?"),
         ("See these threads:\n- #1\n\nSuggestions in open PRs:\n- #2", ""),
         ("## Related\n- [ ] #1", ""),
@@ -113,7 +113,7 @@ def test_an_entry_of_a_checklist(entry: str, found: str) -> None:
             "| # | Issue | After | Notes |\n|-|-|-|-|\n| 1 | #7 | | #9 |\n| 2 | #8 | 1 | |",
             "7? 8<7?",
         ),
-        ("## Tasks\n| # | Cut |\n|-|-|\n| #1 | a |\n| #2 | b |", ""),
+        ("## Tasks\n| # | Cut |\n|-|-|\n| #1 | a |\n| #2 | b |", "goal goal"),
         ("## Tasks\n| # | Cut |\n|-|-|\n| #7 | a |\n| #9 | b |", "7 9"),
         ("## Related\n| Issue | Why |\n|-|-|\n| #1 | x |", ""),
     ],
@@ -143,3 +143,42 @@ def test_what_an_entry_says_of_its_work_is_no_link_of_the_plan(
     source: str, links: list[str]
 ) -> None:
     assert typed(source) == links
+
+
+@pytest.mark.parametrize(
+    "heading",
+    [
+        "## ✅ Acceptance Criteria",
+        "**Definition of done**",
+        "Done when:",
+        "## Sign-off",
+        "## 7. Validation",
+        "## Criteres d'acceptation",
+        "### Règles d’acceptation",
+        '## Définition de "Done"',
+        "## Checklist de validation",
+        "## Proof-of-Life",
+    ],
+)
+def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
+    source = f"{heading}\n- [x] #1 It is fast\n- [ ] #2 It fits\n## Input validation\n- [ ] #7"
+    reading = reading_of(source, grammar(), plan=True)
+    assert [criterion.ticked for criterion in reading.outline.criteria] == [True, False]
+    assert [claim.mention.number for claim in reading.claims] == [7]
+    assert work(source) == "7"
+
+
+@pytest.mark.parametrize(
+    ("source", "is_plan"),
+    [
+        ("## Roadmap\n- Cart (#1)", True),
+        ("## Birds\n| Issue | Status |\n|-|-|\n| #1 | open |", True),
+        ("## Scope\n- #1 Cart", False),
+        ("## Implementation\n- Reuse the cart (#1)", False),
+        ("## Changelog\n### Features\n- #1 Cart", False),
+        ("## Birds\n| Finding | Caught |\n|-|-|\n| #1 | no |", False),
+    ],
+)
+def test_list_that_only_cites_items_is_no_sign_of_a_plan(source, is_plan):
+    (entry,) = reading_of(source, grammar(), plan=True).outline.entries
+    assert entry.citing is not is_plan

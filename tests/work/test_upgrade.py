@@ -3,7 +3,7 @@
 import pytest
 
 from bot.orchestrator.decide import decision_worker
-from bot.orchestrator.rules import entries
+from bot.orchestrator.rules import link
 from bot.orchestrator.sync.earlier_entries import SINCE
 from bot.vocabulary import HOUR
 from tests.replica.harness import ReplicaHarness
@@ -16,7 +16,7 @@ def test_only_what_differs_is_written_and_nothing_is_copied_to_github(
 ) -> None:
     with monkeypatch.context() as earlier:
         earlier.setattr(decision_worker, "RULES_VERSION", SINCE - 1)
-        earlier.setattr(entries, "entries_in", lambda *_: ())
+        earlier.setattr(link, "note_entries", lambda *_: ())
         harness = ReplicaHarness()
         harness.rewrite("anna", "WAZAA#29", PLAN)
         harness.say("anna", "DevTools#162", "Depends on WAZAA#31")

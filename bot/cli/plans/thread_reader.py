@@ -49,7 +49,7 @@ from bot.vocabulary import (
     Relation,
     RepoName,
 )
-from bot.work.status import is_done
+from bot.work.endings import is_done
 
 MOST_THREADS = 20
 """Threads that are read besides those of the items that the pull request names, at most."""

@@ -30,6 +30,7 @@ from bot.orchestrator.sync.import_entries import Entries
 from bot.orchestrator.sync.import_piece import Import
 from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import Relations
+from bot.orchestrator.sync.part_titles import log_all_matches
 from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED
 from bot.state.model import State
@@ -82,6 +83,7 @@ class PlanReader:
             await scanner.end(
                 entries, Instant(0), (one.number for one in plans if one.repo == repo)
             )
+        await log_all_matches(scanner.context)
         return plans
 
     async def _send_once(self, call: Call) -> Outcome:

@@ -24,6 +24,7 @@ from bot.orchestrator.sync.import_differences import look_for
 from bot.orchestrator.sync.import_entries import Entries
 from bot.orchestrator.sync.import_pages import Importer, Lists
 from bot.orchestrator.sync.import_piece import Import, Job, source_at
+from bot.orchestrator.sync.part_titles import log_all_matches
 from bot.record.inbound import (
     Actor,
     Inbound,
@@ -155,6 +156,7 @@ class Scanner:
         outside = sorted(self._outside({*repos}) & known)
         shown = {repo for repo in sorted({one.repo for one in outside}) if await self._shown(repo)}
         await self.run_all(*(partial(self._refresh, one) for one in outside if one.repo in shown))
+        await log_all_matches(self.context)
 
     def work(self, repo: RepoId) -> Import:
         since = self.state.imports.get(repo, self.state.applied)

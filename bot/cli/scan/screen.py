@@ -209,6 +209,8 @@ def _progress(plan: Data) -> Text:
     done, total = plan["done"], plan["total"]
     parts = [f"{done} of {total} done" if total else "no work is linked yet"]
     parts += [f"{plan[key]} {words}" for key, words in _GROUPS if plan[key]]
+    if plan["criteria"]:
+        parts.append(f"criteria: {plan['criteria_met']} of {plan['criteria']}")
     if plan["activity"] == Liveness.DORMANT:
         parts.append("dormant")
     parts += [] if plan["state"] == "open" else [plan["state"]]

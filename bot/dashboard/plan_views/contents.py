@@ -12,9 +12,9 @@ from bot.record.fact import PlanEntry
 from bot.state.feature_tables.claims import Stage, taken
 from bot.state.feature_tables.runs import failing
 from bot.vocabulary import IssueId
+from bot.work.endings import is_dropped
 from bot.work.plan import Progress, has_work, is_pull, progress
 from bot.work.reasons import STATUS_OF, Status, Why
-from bot.work.status import is_dropped
 from bot.work.texts import reason_words
 
 _ADDRESS = re.compile(

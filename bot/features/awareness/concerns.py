@@ -18,10 +18,10 @@ from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, closers,
 from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.repairs import causes, failures, is_given_up, repair_of
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
+from bot.work.endings import is_dropped
 from bot.work.order import is_backlog
 from bot.work.plan import can_be_closed, progress
 from bot.work.reasons import Status
-from bot.work.status import is_dropped
 
 GRACE = 3 * DAY
 """A grace period that is longer than a weekend."""

@@ -11,8 +11,8 @@ from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.claims import CLAIMS, marked
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
+from bot.work.endings import is_done
 from bot.work.plan import progress
-from bot.work.status import is_done
 
 HABIT_DAYS, HABIT_ITEMS, HABIT_SHARE = 365, 10, 85
 Habits = Mapping[tuple[RepoId, ItemKind], int]

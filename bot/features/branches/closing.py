@@ -37,8 +37,9 @@ from bot.text.links import in_pull_request
 from bot.text.templates import Texts
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
 from bot.work.closing import closer_by_words
+from bot.work.endings import is_done
 from bot.work.grounds import grounds
-from bot.work.status import for_readers, is_done, is_workable
+from bot.work.status import for_readers, is_workable
 
 TEXTS = Texts(__file__)
 MOST = 50

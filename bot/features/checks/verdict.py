@@ -18,8 +18,8 @@ from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, IssueId
 from bot.work.closing import Closer
+from bot.work.endings import ending, is_dropped
 from bot.work.reasons import Why
-from bot.work.status import ending, is_dropped
 
 TEXTS = Texts(__file__)
 AGAIN, WAIVE, UNWAIVE = "again", "waive", "unwaive"

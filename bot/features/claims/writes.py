@@ -39,7 +39,8 @@ from bot.state.kept import Kept
 from bot.state.model import State
 from bot.state.pending import is_ahead
 from bot.vocabulary import Instant, IssueId
-from bot.work.status import is_done, is_workable
+from bot.work.endings import is_done
+from bot.work.status import is_workable
 
 LABEL = "claimed"
 CLAIM_LABEL = Aspect("claim-label")

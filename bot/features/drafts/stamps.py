@@ -17,8 +17,8 @@ from bot.text.outline import outline
 from bot.text.plain import borrowed
 from bot.text.section import without_sections
 from bot.vocabulary import IssueId, TextId
+from bot.work.endings import ending
 from bot.work.reasons import Why
-from bot.work.status import ending
 
 WORK_LIMIT = 240
 """Items of work that one draft considers."""

@@ -1,5 +1,6 @@
 """What this feature adds to the tables of the core."""
 
+from bot.features.links import order
 from bot.features.links.commands import ROWS
 from bot.features.links.events import EVENTS
 from bot.features.links.handlers import CALLED, MEANINGS, NEEDS, called
@@ -8,14 +9,15 @@ from bot.features.links.texts import WORDINGS
 from bot.features.links.undo import FOLDS, REVERSALS, SENTENCES, UNLINKED
 from bot.features.links.upstream_watcher import Watcher
 from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.plans import OVERRULED
 
 LINKS = Feature(
     rows=ROWS,
     meanings=MEANINGS,
-    folds=FOLDS,
-    tables=(UNLINKED,),
-    wordings=WORDINGS,
-    sentences=(*SENTENCES, CALLED),
+    folds=(*FOLDS, order.FOLD),
+    tables=(UNLINKED, OVERRULED),
+    wordings=(*WORDINGS, order.RENDERER),
+    sentences=(*SENTENCES, CALLED, order.DESCRIPTION),
     reversals=REVERSALS,
     rules=(called,),
     needs=(NEEDS,),

@@ -5,6 +5,12 @@ from collections.abc import Container, Iterator
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import row_of
 from bot.features.links import commands as syntax
+from bot.features.links.order import (
+    OrderOverruled,
+    OverrulingConfirmed,
+    is_only_ordered,
+    list_order_keys,
+)
 from bot.features.links.texts import (
     LinkConfirmed,
     MentionsConfirmed,
@@ -28,7 +34,7 @@ from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.log_text import LogDescription, who
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
-from bot.record.kind import kind
+from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, LinkVouched, Origin, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.text import Span
@@ -105,9 +111,14 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
     if isinstance(ends, MistakeNoted):
         return Answer(ends)
     records, between = situation.known.links, _between(ends, situation)
+    source, target = reversed(ends) if command.inverse else ends
+    ordered = Link(source, Relation.DEPENDS_ON, target)
+    if command.relation in (None, Relation.DEPENDS_ON) and is_only_ordered(
+        ordered, speaker, situation.known
+    ):
+        return Answer(OverrulingConfirmed(ordered), (OrderOverruled(ordered, speaker.provenance),))
     if not between:
         return Answer(MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink"))
-    source, _ = reversed(ends) if command.inverse else ends
     meant = tuple(
         link
         for link in between
@@ -121,7 +132,11 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
         return Answer(confirmed, failed=True)
     thread = speaker.origin.item if speaker.origin else ends[0]
     removed = LinksRemoved(thread, gone, speaker.provenance, speaker.at)
-    return Answer(confirmed, (*declined(gone, speaker), removed))
+    facts: tuple[Fact, ...] = (*declined(gone, speaker), removed)
+    if ordered in gone and is_only_ordered(ordered, speaker, situation.after(facts).known):
+        # Otherwise the order of a plan would take the place of the dependency.
+        facts += (OrderOverruled(ordered, speaker.provenance),)
+    return Answer(confirmed, facts)
 
 
 def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> Answer:
@@ -210,6 +225,6 @@ CALLED = LogDescription(
 )
 MEANINGS = (
     CommandHandler(syntax.Link, _link, awaits=_awaited),
-    CommandHandler(syntax.Unlink, _unlink, removes=_named),
+    CommandHandler(syntax.Unlink, _unlink, reads=list_order_keys, removes=_named),
     CommandHandler(syntax.Confirm, _confirm),
 )

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable
+from itertools import chain
 
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, other_end
@@ -12,7 +13,7 @@ from bot.state.feature_tables.runs import failing, home
 from bot.state.places import MOST
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.order import sort_out
-from bot.work.plan import progress, scope
+from bot.work.plan import list_open_tasks, progress, scope
 from bot.work.reasons import TAKEN, Status
 from bot.work.references import get_writing_time
 
@@ -38,6 +39,7 @@ class PlanSummary:
     def __init__(self, item: IssueId, audience: Audience) -> None:
         self.item, self._audience, work = item, audience, audience.work
         self.progress = progress(item, work)
+        self.open_tasks = list_open_tasks(item, work)
         by_status = sort_out(scope(item, work), work)
         waits = [_wait(one, audience) for one in by_status.having(Status.BLOCKED)]
         self.waits = tuple(sorted(waits, key=lambda wait: (wait.since, wait.item)))
@@ -54,10 +56,12 @@ class PlanSummary:
     @property
     def indirect(self) -> bool:
         """Whether the lists show more than the plan's own open pieces: blockers, or the work of inner plans."""
+        if any(tasks for plan, tasks in self.open_tasks.items() if plan != self.item):
+            return True
         return len(self.open) > sum(bool(one.items) for one in self.progress.ended(None))
 
     def counts(self) -> dict[str, int]:
-        """``tasks``: the unticked entries that stand for no item."""
+        """``tasks``: the unticked entries that stand for no item, also those of inner plans."""
         return {
             "done": self.progress.done,
             "total": self.progress.total,
@@ -65,16 +69,17 @@ class PlanSummary:
             "in_progress": len(self.in_progress),
             "ready": len(self.ready),
             "on_hold": len(self.on_hold),
-            "tasks": sum(not one.ticked for one in self.progress.tasks),
+            "tasks": sum(map(len, self.open_tasks.values())),
             "dropped": self.progress.dropped,
+            "criteria": len(self.progress.criteria),
+            "criteria_met": self.progress.criteria_met,
         }
 
     def task_words(self, audience: Audience) -> tuple[list[str], list[str]]:
         """The words of the entries that stand for no item: the ticked ones, and the others."""
-        tasks = self.progress.tasks
-        pairs = [*zip(tasks, audience.tasks(self.item, tasks), strict=True)]
-        ticked = [words for one, words in pairs if one.ticked]
-        return ticked, [words for one, words in pairs if not one.ticked]
+        ticked = [task for task in self.progress.tasks if task.ticked]
+        unticked = (audience.tasks(plan, tasks) for plan, tasks in self.open_tasks.items())
+        return audience.tasks(self.item, ticked), [*chain.from_iterable(unticked)]
 
     def ended(self, end: Status) -> Pieces:
         """The pieces that ended as ``end``, the newest first, each with only its items that have this status."""
@@ -106,7 +111,8 @@ class RollupData(PlanSummary):
 
     @property
     def empty(self) -> bool:
-        return not (self.progress.pieces or self.open or self.related or self.mentions)
+        has_entries = self.progress.pieces or self.progress.criteria
+        return not (has_entries or self.open or self.related or self.mentions)
 
 
 def _native(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:

@@ -7,7 +7,7 @@ from bot.state.events import Change, EventSource, Transition
 from bot.state.feature_tables.plans import ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import work_step
-from bot.work.plan import Progress, is_pull, progress
+from bot.work.plan import Progress, find_tied_items, is_pull, progress
 from bot.work.reasons import Status
 from bot.work.status import Work
 
@@ -30,7 +30,7 @@ def _progressed(step: Transition) -> Iterator[Change]:
 
 def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
     """The master issues among ``items``, and those in which a pull request may now solve another piece."""
-    pulls = (one for one in items if is_pull(one, work) and work.near(one).closes)
+    pulls = (one for one in items if find_tied_items(one, work))
     near = {*items}.union(*map(work.wholes, pulls))
     return sorted(one for one in near & work.masters if one in work.state.items) if near else []
 
@@ -68,8 +68,11 @@ def _is_apart(plan: IssueId, work: Work) -> bool:
     others = (
         one for one in work.consulted if work.end(one) is Status.DROPPED or is_pull(one, work)
     )
-    nears = ((item.repo, work.near(item)) for item in others)
-    return all(one.repo == repo for repo, near in nears for one in (*near.originals, *near.closes))
+    return all(
+        other.repo == item.repo
+        for item in others
+        for other in (*work.near(item).originals, *find_tied_items(item, work))
+    )
 
 
 EVENTS = (EventSource((PROGRESSED,), _progressed),)

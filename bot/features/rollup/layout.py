@@ -21,9 +21,9 @@ from bot.state.places import MOST
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
-from bot.work.plan import can_be_closed, progress
+from bot.work.endings import is_dropped
+from bot.work.plan import is_work_done, list_loose_ends, progress
 from bot.work.reasons import STATUS_OF, Status, Why
-from bot.work.status import is_dropped
 from bot.work.texts import reason_words, reasons_words, status_words, taken_words
 
 ROWS = 10
@@ -56,7 +56,7 @@ def roll_up(
     if shown.empty:
         return proposal
     say = TEXTS[audience.language]
-    ticked, unticked = shown.task_words(audience)
+    ticked = audience.tasks(item, [task for task in shown.progress.tasks if task.ticked])
     done, dropped = shown.progress.done, shown.progress.dropped
     parts = (
         _head(shown, audience, say, changed or audience.now or audience.state.recorded_at),
@@ -67,7 +67,7 @@ def roll_up(
         _failing(shown, audience, say),
         _cycles(shown, audience, say),
         _ready(shown, audience, say),
-        _listed(say.tasks(), _tasks(unticked, say), len(unticked), say),
+        _listed(say.tasks(), _list_open_tasks(shown, audience, say), shown.counts()["tasks"], say),
         _fold(
             say.done(count=done), chain(_done(shown, audience, say), _tasks(ticked, say)), done, say
         ),
@@ -102,8 +102,19 @@ def _head(shown: RollupData, audience: Audience, say: Macros, changed: Instant) 
 
 def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
     work = audience.work
-    if can_be_closed(item, work):
-        return say.closable()
+    if is_work_done(item, work):
+        entries = list_loose_ends(item, work)
+        if not entries:
+            return say.closable()
+        rows = (
+            say.loose_end(
+                words=shortened(words, TITLE),
+                unresolved=entry.unresolved,
+                criterion=entry.ticked is False,
+            )
+            for entry, words in zip(entries, audience.tasks(item, entries), strict=True)
+        )
+        return _listed(say.loose_ends(), rows, len(entries), say)
     if reasons := [
         one for one in work.standing(item).reasons if STATUS_OF[one.why] is Status.BLOCKED
     ]:
@@ -226,6 +237,14 @@ def _dropped(shown: RollupData, audience: Audience) -> Iterator[str]:
 def _piece(items: Sequence[IssueId], audience: Audience, say: Macros) -> str:
     names = [_item(items[0], audience), *map(audience.name, items[1:BLOCKERS])]
     return say.some(names=Markdown(", ").join(names), more=len(items) - len(names))
+
+
+def _list_open_tasks(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
+    for plan, tasks in shown.open_tasks.items():
+        for task, words in zip(tasks, audience.tasks(plan, tasks), strict=True):
+            row = say.not_found if task.unresolved else say.task
+            inner_plan = "" if plan == shown.item else f" · {audience.name(plan)}"
+            yield f"- {row(words=shortened(words, TITLE))}{inner_plan}"
 
 
 def _tasks(tasks: Iterable[str], say: Macros) -> Iterator[str]:

@@ -125,7 +125,7 @@ class Questions:
     def ask_about(self, heard: ReadText) -> None:
         """Note what a new text requires: its author's right, and the items that it names."""
         incoming, reading = heard.incoming, heard.reading
-        says = reading.claims or reading.placed or reading.unread
+        says = reading.claims or reading.placed or reading.unread or reading.has_order
         if says and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
             written_in = self._spoken_in.id if self._spoken_in else incoming.origin.item.repo

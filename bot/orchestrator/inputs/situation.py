@@ -43,6 +43,11 @@ class ParsedText:
     """The unread dependencies that block the text's item."""
 
     @property
+    def has_order(self) -> bool:
+        """Whether the text orders the work of a plan. That counts only if its writer has the right."""
+        return self.outline is not None and bool(self.outline.order)
+
+    @property
     def awaited(self) -> list[Mention]:
         """The stated dependencies of the text's item and of its entries."""
         entries = self.outline.entries if self.outline and self.claims else ()

@@ -9,13 +9,13 @@ from operator import attrgetter, itemgetter
 from bot.frozen import replace
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.entries import note_entries
 from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_of, spoken_in
 from bot.orchestrator.inputs.moved_description import pass_on_confirmations
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.inputs.texts_to_reread import REVEALED
 from bot.orchestrator.rules.blockers import note_blockers
-from bot.orchestrator.rules.entries import note_entries
 from bot.orchestrator.say.audience import other_end
 from bot.record.fact import GONE, EvidenceStated, Fact
 from bot.record.inbound import (
@@ -67,7 +67,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
         named = [*_named(heard, inbound, where, situation.known)] if reading.claims else []
         evidence = tuple(_evidence(named, heard.incoming, situation.known))
         missing = tuple(_missing(named, origin.item, situation.known))
-        waits = reading.unread or bool(reading.awaited)
+        waits = reading.unread or bool(reading.awaited) or reading.has_order
         if isinstance(inbound, TextDue) and inbound.for_entries:
             evidence = tuple(_mentions(evidence, origin, situation.known))
         part = bool(shortfall(heard, where, situation))
@@ -102,7 +102,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
             if moved and not origin.comment:
                 facts += pass_on_confirmations(origin.item, origin.item, stated, situation.known)
         if not origin.comment:
-            facts += note_entries(heard, where, situation.known)
+            facts += note_entries(heard, where, situation)
     return Decision(tuple(facts)) if facts else NOTHING
 
 

@@ -50,7 +50,7 @@ from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, Language
+from bot.vocabulary import IssueId, Language, Relation
 from bot.work.plan import progress
 from bot.work.texts import reasons_words, status_words
 
@@ -178,7 +178,9 @@ def _status(message: StatusShown, audience: Audience) -> str:
         return say.unknown(name=audience.name(item))
     if not links:
         return f"{head} {mentions or say.unlinked()}"
-    rows = "\n".join(listed([_row(item, link, audience) for link in links], audience))
+    rows = "\n".join(
+        listed([*dict.fromkeys(_row(item, link, audience) for link in links)], audience)
+    )
     return "\n\n".join(
         part for part in (head, rows, _guesses(item, links, audience), mentions) if part
     )
@@ -199,6 +201,8 @@ def _standing(item: IssueId, audience: Audience) -> Markdown:
 
 def _row(item: IssueId, link: Link, audience: Audience) -> str:
     other = other_end(link, item)
+    if link.relation is Relation.RELATES:
+        link = audience.work.find_part_link(item, other) or link
     known = audience.state.items.get(other)
     state = f" · {TEXTS[audience.language].state(value=known.state.value)}" if known else ""
     return f"- {phrase(item, link, audience)}{audience.title(other)}{state}"

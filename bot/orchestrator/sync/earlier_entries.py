@@ -1,35 +1,36 @@
-"""Reads the entries of plans in descriptions that were stored without them.
+"""Reads stored texts again after an upgrade, since earlier versions logged less of them.
 
-Earlier versions did not log entries. And the description of a pull request is read for them only if it is a master
-issue.
+Their links stay as they are, so nothing is added to GitHub's own relations or removed from them. Without an upgrade it
+reads only pull requests that have become master issues: the descriptions of other pull requests have no entries.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 
 from bot.frozen import replace
 from bot.log.history import Reading
 from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.entries import resolve_outline
 from bot.orchestrator.inputs.text_parsing import reading_of
 from bot.orchestrator.inputs.texts_to_reread import text_at
-from bot.orchestrator.rules.entries import entries_in
 from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.part_titles import Words, log_all_matches, match_parts
 from bot.record import codec
-from bot.record.inbound import ItemSnapshot, SweepDue
+from bot.record.fact import EntriesRead
+from bot.record.inbound import ItemSnapshot, LookDue, SweepDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
-from bot.state.feature_tables.plans import ENTRIES, Entries
+from bot.state.events import state_of
+from bot.state.feature_tables.plans import ENTRIES, MATCHED, to_entries
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.text.entries import Outline
 from bot.text.outline import may_list_work
-from bot.vocabulary import IssueId, ItemKind, TextId
+from bot.vocabulary import IssueId, ItemKind, ItemState, TextId
 
-SINCE = 8
-"""The first rules version that logs entries."""
-UPGRADED = "entries:all"
+SINCE = 9
+"""The first rules version that logs entries as they are read today."""
+UPGRADED = f"entries-{SINCE}:all"
 """The cause that marks an older log as upgraded."""
-
-Words = Callable[[TextId], str | None]
 
 
 def began_before(rules: int, history: Reading) -> bool:
@@ -49,10 +50,14 @@ def with_entries(state: State, history: Reading) -> State:
     if not lacks_entries(history, state):
         return state
     view = state.branch()
-    for item, outline in filter(None, _outlines(state.items, state, history.text)):
-        entries = entries_in(outline, item.id, state.repositories[item.id.repo].snapshot, state)
-        if entries and (text := _description(item, state)):
-            ENTRIES.put(view, item.id, Entries(text, entries), None)
+    for fact in filter(None, _read_again(state.items, state, history.text)):
+        if (entries := to_entries(fact)) is not None:
+            ENTRIES.put(view, fact.item, entries, None)
+        else:
+            ENTRIES.discard(view, fact.item)
+    for plan in ENTRIES.of(view):
+        if matches := match_parts(plan, view, history.text):
+            MATCHED.put(view, plan, matches, None)
     return view
 
 
@@ -62,20 +67,31 @@ def _description(item: ItemSnapshot, state: State) -> TextId | None:
     return item.body and (statement.text if statement else item.body)
 
 
-def _outlines(
+def _read_again(
     items: Iterable[IssueId], state: State, words: Words
-) -> Iterator[tuple[ItemSnapshot, Outline] | None]:
-    """The outlines of ``items``, with ``None`` for each description that was read and has none."""
+) -> Iterator[EntriesRead | None]:
+    """Read the descriptions of ``items``. Yield the entries of each, or ``None`` if the state has the same."""
     plans = masters(state)
     for item in filter(None, map(state.items.get, sorted(items))):
-        may_be = item.kind is ItemKind.ISSUE or item.id in plans
         body = _description(item, state)
-        if not may_be or body is None or state.app is None or item.id in ENTRIES.of(state):
+        may_be_plan = item.kind is ItemKind.ISSUE or item.id in plans
+        text = words(body) if body and may_be_plan else None
+        if text is None or state.app is None:
             continue
-        text, where = words(body) or "", state.repositories[item.id.repo].snapshot
+        where = state.repositories[item.id.repo].snapshot
         grammar = name_lookup.grammar_of(state, state.app, where)
         outline = reading_of(text, grammar, plan=True).outline if may_list_work(text) else None
-        yield None if outline is None else (item, outline)
+        fact = resolve_outline(
+            outline or Outline(), replace(item, body=body), where, state, state.app.user
+        )
+        yield None if to_entries(fact) == ENTRIES.of(state).get(item.id) else fact
+
+
+def _find_waiting_texts(state: State) -> Iterator[Origin]:
+    """Find the texts of open items that state a dependency. Earlier versions did not log which were not found."""
+    for origin, statement in state.statements.items():
+        if statement.waits and state_of(state, origin.item) is ItemState.OPEN:
+            yield origin
 
 
 class EarlierEntries(FeatureWorker):
@@ -86,21 +102,49 @@ class EarlierEntries(FeatureWorker):
         return self._context.upgrading
 
     async def run(self) -> None:
-        context, state, causes = self._context, self._context.state, list[str]()
-        pulls = (one for one in masters(state) if one in state.heads)
+        context = self._context
         try:
-            for found in _outlines(
-                state.items if context.upgrading else pulls, state, context.words
-            ):
-                await context.scheduler.let_others_go()
-                if found is not None and (due := text_at(Origin(found[0].id), state)):
-                    causes.append(f"entries:{due.origin.item.repo}/{due.origin.item.number}")
-                    await context.propose(Received(replace(due, for_entries=True)), causes[-1])
-            for cause in causes:
-                await context.decided(cause)
+            await self._read_texts()
+            if context.upgrading:
+                await self._look_at_open_pulls()
+                await log_all_matches(context)
         except Exception:
             context.upgrading = False  # the next term tries again
             raise
         if context.upgrading:
             context.upgrading = False
             await context.propose(Received(SweepDue(())), UPGRADED)
+
+    async def _read_texts(self) -> None:
+        context = self._context
+        state = context.state
+        origins = {*_find_waiting_texts(state)} if context.upgrading else set()
+        pulls = [
+            item for item in masters(state) if item in state.heads and item not in ENTRIES.of(state)
+        ]
+        for fact in _read_again(state.items if context.upgrading else pulls, state, context.words):
+            await context.scheduler.let_others_go()
+            if fact is not None:
+                origins.add(Origin(fact.item))
+        causes = []
+        for origin in sorted(origins):
+            if due := text_at(origin, state):
+                causes.append(
+                    f"entries-{SINCE}:{origin.item.repo}/{origin.item.number}/{origin.comment}"
+                )
+                await context.propose(Received(replace(due, for_entries=True)), causes[-1])
+        for cause in causes:
+            await context.decided(cause)
+
+    async def _look_at_open_pulls(self) -> None:
+        """Fetch their titles and branches, which may name the issue that they implement."""
+        context = self._context
+        state = context.state
+        causes = []
+        for pull in sorted(state.heads):
+            installation = state.repositories[pull.repo].installation
+            if installation is not None and not state.suspended(installation):
+                causes.append(f"pulls-{SINCE}:{pull.repo}/{pull.number}")
+                await context.propose(Received(LookDue(pull)), causes[-1])
+        for cause in causes:
+            await context.decided(cause)

@@ -35,7 +35,7 @@ from bot.record.listed import ImportStep, Query
 from bot.state import imports
 from bot.state.imports import ITEMS
 from bot.text.mentions import most_mentions
-from bot.text.outline import most_boxes
+from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
 BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
@@ -262,4 +262,4 @@ _READERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
 
 def _may_say_more(item: ItemRead, body: str) -> bool:
     """Whether it may name items, or list work."""
-    return bool(most_mentions(body) or (item.kind is ItemKind.ISSUE and most_boxes(body)))
+    return bool(most_mentions(body) or (item.kind is ItemKind.ISSUE and may_list_work(body)))

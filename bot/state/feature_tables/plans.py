@@ -1,7 +1,9 @@
 """The entries of plans, and the issues that people gave a role by command. Features register these tables."""
 
+from functools import partial
+
 from bot.frozen import dataclass, replace
-from bot.record.fact import EntriesRead, PlanEntry
+from bot.record.fact import EntriesRead, PlanEntry, PlanOrdering
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
 from bot.vocabulary import Index, Instant, IssueId, TextId
@@ -13,20 +15,60 @@ class Entries:
 
     text: TextId
     entries: tuple[PlanEntry, ...]
+    criteria: tuple[PlanEntry, ...] = ()
+    """The boxes that say when the work is finished."""
+    order: tuple[PlanOrdering, ...] = ()
+    by_bot: bool = False
+    """The issue was opened by a bot that is neither ecos nor a registered agent."""
 
 
-def _moved(known: Entries, item: IssueId, to: IssueId) -> Entries:
-    def moved(items: tuple[IssueId, ...]) -> tuple[IssueId, ...]:
-        return tuple(to if one == item else one for one in items)
+def _move_items(items: tuple[IssueId, ...], old: IssueId, new: IssueId) -> tuple[IssueId, ...]:
+    return tuple(new if item == old else item for item in items) if old in items else items
 
+
+def _move_entries(known: Entries, old: IssueId, new: IssueId) -> Entries:
+    move = partial(_move_items, old=old, new=new)
     entries = tuple(
-        replace(one, items=moved(one.items), requires=moved(one.requires), cites=moved(one.cites))
-        for one in known.entries
+        replace(
+            entry,
+            items=move(entry.items),
+            requires=move(entry.requires),
+            cites=move(entry.cites),
+            alternatives=tuple(map(move, entry.alternatives)),
+        )
+        for entry in known.entries
     )
-    return known if entries == known.entries else Entries(known.text, entries)
+    order = tuple(
+        replace(
+            ordering,
+            earlier=replace(ordering.earlier, items=move(ordering.earlier.items)),
+            later=replace(ordering.later, items=move(ordering.later.items)),
+        )
+        for ordering in known.order
+    )
+    moved = replace(known, entries=entries, order=order)
+    return known if moved == known else moved
 
 
-ENTRIES = FeatureTable("entries", IssueId, Entries, moved=_moved)
+ENTRIES = FeatureTable("entries", IssueId, Entries, moved=_move_entries)
+OVERRULED = FeatureTable(
+    "overruled-order", IssueId, tuple[IssueId, ...], moved=_move_items, carried=unless_newer
+)
+"""For an item, those that it need not wait for, whatever the order of a plan says."""
+
+Matches = tuple[tuple[int, IssueId], ...]
+
+
+def _move_matches(known: Matches, old: IssueId, new: IssueId) -> Matches:
+    moved = tuple((position, new if part == old else part) for position, part in known)
+    return known if moved == known else moved
+
+
+MATCHED = FeatureTable("matched-parts", IssueId, Matches, moved=_move_matches)
+"""For a plan, the parts whose title says what an entry says, each with the entry's position. The best come first.
+
+Unlike an offset, a position stays right between a tick or a rewording and the next comparison.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,8 +100,15 @@ DIGESTS = FeatureTable("digests", IssueId, Instant, carried=unless_newer)
 """When the next digest is due in a thread."""
 
 
+def to_entries(fact: EntriesRead) -> Entries | None:
+    """Convert ``fact`` to its row of the table; ``None`` if the description lists nothing."""
+    if fact.text is None or not (fact.entries or fact.criteria or fact.order):
+        return None
+    return Entries(fact.text, fact.entries, fact.criteria, fact.order, fact.by_bot)
+
+
 def read(branch: State, fact: EntriesRead, index: Index) -> None:
-    if fact.text is not None and fact.entries:
-        ENTRIES.put(branch, fact.item, Entries(fact.text, fact.entries), index)
+    if (entries := to_entries(fact)) is not None:
+        ENTRIES.put(branch, fact.item, entries, index)
     else:
         ENTRIES.drop(branch, fact.item, index)

@@ -14,7 +14,7 @@ from itertools import accumulate
 
 from markdown_it import MarkdownIt
 from markdown_it.common.utils import mdTrim
-from markdown_it.rules_block import StateBlock, reference, table
+from markdown_it.rules_block import StateBlock, html_block, reference, table
 from markdown_it.token import Token
 
 from bot.text.markdown.document import SIGNS, Block, Document, Line
@@ -39,6 +39,7 @@ _NESTING = re.compile(r"(?:[ \t]*(?:[-+*>]|[0-9]{1,9}[.)])(?=[ \t>]))*")
 _OTHER_BLOCK = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)]|#{1,6})[ \t]|>")
 _SIGNS = "!#$%&*+-:<=>@[\\]^_`{}~"
 """Characters at which markdown-it stops reading plain words."""
+_BOX_BEFORE = re.compile(r"\[[ xX]\][ \t]+\Z")
 _FOOTNOTE = re.compile(r"\[\^[^\]\s]+\]:")
 _ALERT = re.compile(r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE)
 _CREDITED = re.compile(
@@ -269,6 +270,9 @@ def _parser(unused: tuple[str, ...]) -> MarkdownIt:
     parser.block.ruler.enable(["table"])
     parser.block.ruler.at("table", _table, {"alt": ["paragraph", "reference"]})
     parser.block.ruler.at("reference", _reference)
+    parser.block.ruler.at(
+        "html_block", _read_html_block, {"alt": ["paragraph", "reference", "blockquote"]}
+    )
     parser.block.ruler.disable(unused)
     return parser
 
@@ -295,3 +299,12 @@ def _reference(state: StateBlock, start: int, end: int, silent: bool) -> bool:
     """``[^1]: words`` is a footnote on GitHub, not the definition of a link."""
     at = state.bMarks[start] + state.tShift[start]
     return not state.src.startswith("[^", at) and reference(state, start, end, silent)
+
+
+def _read_html_block(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """markdown-it's rule for HTML, except in ``- [ ] <!-- id -->words``, whose box and words GitHub shows."""
+    at = state.bMarks[start] + state.tShift[start]
+    has_comment = state.src.startswith("<!--", at) and "-->" in state.src[at : state.eMarks[start]]
+    if has_comment and _BOX_BEFORE.search(state.src, max(0, at - 9), at):
+        return False
+    return html_block(state, start, end, silent)

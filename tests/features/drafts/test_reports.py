@@ -6,7 +6,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.text.skills import marks_from
-from bot.work.status import is_dropped
+from bot.work.endings import is_dropped
 from tests.features.claims.harness import AgentHarness
 from tests.features.drafts.test_updates import HERE, THERE, approved, close, linked, say, work
 from tests.replica.harness import ReplicaHarness, place

@@ -256,7 +256,15 @@ def test_a_write_without_an_answer_keeps_its_date_too() -> None:
 def test_in_french_each_number_follows_its_word() -> None:
     counts = {"done": 1, "total": 10, "waiting": 2, "in_progress": 3, "ready": 4}
     head = TEXTS[Language("fr")].head(
-        name="x", bar="x", changed="x", on_hold=0, tasks=0, dropped=0, **counts
+        name="x",
+        bar="x",
+        changed="x",
+        on_hold=0,
+        tasks=0,
+        dropped=0,
+        criteria=0,
+        criteria_met=0,
+        **counts,
     )
     assert "en cours : 3 · prêts : 4" in " ".join(head.split())
 

@@ -15,8 +15,9 @@ from bot.state.repo_settings import masters
 from bot.state.table import Transient
 from bot.vocabulary import IssueId
 from bot.work.changes import TABLES, affected, shape
+from bot.work.endings import is_done
 from bot.work.order import is_backlog
-from bot.work.status import Work, for_readers, is_done
+from bot.work.status import Work, for_readers
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,7 +26,7 @@ from bot.state.fold.evolve import holds
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId
 from bot.work.changes import touched
-from bot.work.status import is_dropped
+from bot.work.endings import is_dropped
 
 UNASKED = "(unasked)"
 """In place of a worker, for the drafts that ecos began by itself."""

@@ -7,7 +7,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.disclosure import check_names
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.status import ending
+from bot.work.endings import ending
 
 
 def found_at(caller: Caller, asked: tools.Discovered) -> IssueId:

@@ -6,7 +6,7 @@ from bot.features.claims.facts import NOTES
 from bot.messaging.events.formats import timestamp
 from bot.state.feature_tables.claims import deciding_pull
 from bot.vocabulary import IssueId
-from bot.work.status import ending
+from bot.work.endings import ending
 
 SHOWN = 1_000
 """Characters of a note, so that long ones leave room for all blockers. The blocker's own context has the rest."""

@@ -26,7 +26,7 @@ from bot.state.feature_tables.holds import QUESTIONS, open_question
 from bot.state.feature_tables.silence import silent_until
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, Language, Permission, Relation
-from bot.work.status import ending
+from bot.work.endings import ending
 
 MOST_OPEN = 10
 """Questions of one agent."""

@@ -18,9 +18,9 @@ from bot.text.markdown.reader import read
 from bot.text.outline import outline
 from bot.text.plain import plain
 from bot.vocabulary import IssueId
+from bot.work.endings import is_dropped
 from bot.work.plan import end_of
 from bot.work.reasons import Status
-from bot.work.status import is_dropped
 
 LIMIT = 30_000
 """The most code points of a diff."""

@@ -81,8 +81,9 @@ _ADVICE = {
 
 
 def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
-    """The unticked entries of a plan that have no work."""
-    starts = {one.start for one in progress(item, audience.work).tasks if not one.ticked}
+    """The unticked entries of a plan that have no work. An entry whose item was not found may have some."""
+    tasks = progress(item, audience.work).tasks
+    starts = {task.start for task in tasks if not task.ticked and not task.unresolved}
     source = audience.words(ENTRIES.of(audience.state)[item].text) if starts else None
     entries = outline(read(source), grammar(), WORDS_LIMIT) if source else ()
     return [one for one in entries if one.start in starts]

@@ -38,9 +38,9 @@ from bot.text.relations import Grammar
 from bot.text.skills import skill_in
 from bot.text.tfidf import Index, terms
 from bot.vocabulary import IssueId, RepoId, RepoName
+from bot.work.endings import is_dropped
 from bot.work.graph import reached
 from bot.work.plan import progress
-from bot.work.status import is_dropped
 
 MOST_SKILLS, MOST_NEEDS = 5, 20
 SAME = 0.8

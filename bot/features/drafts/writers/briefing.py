@@ -20,8 +20,8 @@ from bot.text.outline import outline
 from bot.text.plain import plain
 from bot.text.section import without_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
+from bot.work.endings import ending
 from bot.work.reasons import Why
-from bot.work.status import ending
 
 THEORY_LIMIT = FACT_LIMIT // 2
 """The most facts of the plan, so that the brief has space left for the work."""
@@ -94,7 +94,13 @@ def _work_of_lines(item: IssueId, text: str, audience: Audience) -> dict[int, tu
     known = ENTRIES.of(audience.state).get(item)
     if known is None or audience.words(known.text) != text:
         return {}
-    return {one.start: one.items for one in audience.work.entries(item)}
+    listing = audience.work.listing(item)
+    # A draft marks work that was found by its words, so that must not look as if the line named it.
+    return {
+        entry.start: entry.items
+        for entry in listing.entries
+        if listing.matched.isdisjoint(entry.items)
+    }
 
 
 def _theory(place: int, entry: Entry, ids: Known, items: Sequence[IssueId]) -> TheoryFact:

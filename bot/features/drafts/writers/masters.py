@@ -12,8 +12,8 @@ from bot.state import repo_settings
 from bot.state.imports import first_imports
 from bot.vocabulary import IssueId
 from bot.work import plan
+from bot.work.endings import ending, is_done
 from bot.work.reasons import Why
-from bot.work.status import ending, is_done
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,8 +21,8 @@ from bot.text.escape import inert
 from bot.text.plain import borrowed
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId
+from bot.work.endings import ending
 from bot.work.reasons import Why
-from bot.work.status import ending
 
 FEW = 5
 """Rows of a short list; more are counted."""

@@ -1,0 +1,74 @@
+"""Lets ``/ecos unlink`` overrule the order of a plan. That lasts through edits, since each tick edits the plan."""
+
+from collections.abc import Iterator
+
+from bot.features.links.commands import Unlink
+from bot.features.links.texts import TEXTS
+from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.command_answer import Speaker
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, who
+from bot.orchestrator.say.wording import linking
+from bot.record.kind import Fact, kind
+from bot.record.link import Link, Provenance
+from bot.record.message import Message
+from bot.state.feature_tables.plans import OVERRULED
+from bot.state.fold.facts import Fold
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.vocabulary import Index, Instant, IssueId
+from bot.work.grounds import grounds
+from bot.work.status import for_readers
+
+
+@kind("order-overruled")
+class OrderOverruled(Fact):
+    """The source of ``link`` need not wait for its target."""
+
+    link: Link
+    provenance: Provenance
+
+
+@kind("overruling-confirmed")
+class OverrulingConfirmed(Message):
+    link: Link
+
+
+def is_only_ordered(link: Link, speaker: Speaker, state: State) -> bool:
+    """Whether the speaker sees a plan whose order alone makes the source of ``link`` wait for its target."""
+    work = for_readers(state, speaker.repository.id if speaker.repository else None)
+    return any(
+        needed.order and needed.item == link.target for needed in work.dependencies(link.source)
+    )
+
+
+def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iterator[str]:
+    """List what a decision must read for :func:`is_only_ordered`."""
+    later = here
+    if mention := command.target if command.inverse else command.source:
+        home = state.repositories.get(here.repo) if here else None
+        found = name_lookup.look_up(mention, home.snapshot if home else None, state)
+        later = found[1] if found else None
+    if later is not None and for_readers(state, None).predecessors(later):
+        yield from map(item_key, grounds(later, state))
+
+
+def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Instant) -> None:
+    before = OVERRULED.of(branch).get(fact.link.source, ())
+    OVERRULED.put(branch, fact.link.source, tuple(sorted({*before, fact.link.target})), index)
+
+
+def _render_confirmation(message: OverrulingConfirmed, audience: Audience) -> str:
+    return TEXTS[audience.language].order_overruled(
+        later=audience.name(message.link.source),
+        earlier=audience.name(message.link.target),
+        again=linking(message.link, audience),
+    )
+
+
+FOLD = Fold(OrderOverruled, _fold_overruling)
+RENDERER = MessageRenderer(OverrulingConfirmed, _render_confirmation)
+DESCRIPTION = LogDescription(
+    OrderOverruled,
+    lambda fact, log: f"{who(fact.provenance)} overruled the order by which {log.link(fact.link)}",
+)

@@ -1,0 +1,110 @@
+"""Logs which parts of a plan do the work of entries that name no issue.
+
+That takes the words of entries and titles, which the state does not have. So a worker compares them.
+"""
+
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.say.log_text import LogDescription
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.part_titles import PartsCompared, collect_titles, log_matches
+from bot.record.inbound import Inbound
+from bot.record.kind import Fact, kind
+from bot.record.payload import Decided
+from bot.state.feature_tables.plans import ENTRIES, MATCHED, Matches
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.vocabulary import Index, Instant, IssueId, Relation
+from bot.work.changes import touched
+
+
+@kind("parts-matched")
+class PartsMatched(Fact):
+    item: IssueId
+    matches: Matches
+
+
+class PartMatcher(FeatureWorker):
+    """Compares all plans at the start of a term, and then those whose description or parts changed."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._due = set[IssueId]()
+        self._compared: dict[IssueId, object] = {}
+        """For each plan, the texts that were compared last."""
+        self._is_comparing = False
+        self._news = Signal(context.scheduler)
+
+    @property
+    def busy(self) -> bool:
+        return self._is_comparing or bool(self._due)
+
+    def decided(self, decided: Decided) -> None:
+        state = self._context.state
+        plans = ENTRIES.of(state)
+        for item in touched(state, decided) if plans else ():
+            links = state.links_of.get(item, ())
+            self._due.update(
+                link.target
+                for link in links
+                if link.relation is Relation.PART_OF and link.target in plans
+            )
+        if self._due:
+            self._news.set()
+
+    async def run(self) -> None:
+        context = self._context
+        self._due.update(
+            plan for plan in ENTRIES.of(context.state) if plan in context.state.links_of
+        )
+        while True:
+            self._is_comparing = True
+            try:
+                for plan in sorted(self._due):
+                    self._due.remove(plan)
+                    await self._compare(plan)
+            finally:
+                self._is_comparing = False
+            if not self._due:
+                await self._news.wait()
+
+    async def _compare(self, plan: IssueId) -> None:
+        state = self._context.state
+        titles = collect_titles(plan, state)
+        texts = (ENTRIES.of(state).get(plan), titles)
+        if (titles or plan in MATCHED.of(state)) and self._compared.get(plan) != texts:
+            await log_matches(plan, self._context)
+            self._compared[plan] = texts
+
+
+def note_matches(inbound: Inbound, situation: Situation) -> Decision:
+    if isinstance(inbound, PartsCompared) and inbound.item in situation.known.items:
+        return Decision((PartsMatched(inbound.item, inbound.matches),))
+    return NOTHING
+
+
+def _fold_matches(branch: State, fact: PartsMatched, index: Index, now: Instant) -> None:
+    if fact.matches:
+        MATCHED.put(branch, fact.item, fact.matches, index)
+    else:
+        MATCHED.drop(branch, fact.item, index)
+
+
+FOLD = Fold(PartsMatched, _fold_matches)
+DESCRIPTIONS = (
+    LogDescription(
+        PartsCompared,
+        lambda inbound, log: (
+            f"ecos compared the entries of {log.item(inbound.item)} with its parts"
+        ),
+    ),
+    LogDescription(
+        PartsMatched,
+        lambda fact, log: (
+            f"entries of {log.item(fact.item)} stand for the parts with the same words"
+        ),
+    ),
+)

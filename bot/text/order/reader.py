@@ -1,0 +1,112 @@
+"""Collects all that a plan says about the order of its work."""
+
+import re
+from collections.abc import Iterator
+
+from bot.text.entries import Node, Ordering, Outline
+from bot.text.markdown.document import Document
+from bot.text.markdown.tasklists import find_fences
+from bot.text.mentions import most_mentions
+from bot.text.order.arrows import ARROW, read_arrows
+from bot.text.order.drawings import read_drawing
+from bot.text.order.mermaid import read_flowchart
+from bot.text.order.names import Names, Pair
+from bot.text.order.sections import LONGEST, Passage, Sections
+from bot.text.order.wording import AFTER, read_dependencies, read_sequence
+from bot.text.relations import Grammar, unaccented
+
+MOST_NAMES = 5_000
+"""The most entries and items that a plan's order may name, counted at each use. The rest is not read."""
+_ABOUT_ORDER = re.compile(
+    r"\b(?:order(?:ed|ing)?|ordre|sequenc\w+|dependency graph|critical path)\b", re.IGNORECASE
+)
+_LEGEND = re.compile(
+    rf"(?:arrows?|fleches?|→|->).{{0,20}}(?:=|\bmeans?\b|signifie).{{0,4}}{AFTER.pattern}",
+    re.IGNORECASE,
+)
+"""Matches "an arrow means depends on", which reverses the arrows."""
+_COMMENT = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
+_ROW = re.compile(r"([^\r\n]*)\r?\n")
+
+
+def read_order(document: Document, grammar: Grammar, outline: Outline) -> list[Ordering]:
+    """Read the order of the ``outline``'s entries, and of the items that the text names."""
+    if len(outline.entries) + most_mentions(document.source) < 2:
+        return []
+    found: dict[Pair, Ordering] = {}
+    room = MOST_NAMES
+    for ordering in _read_all(document, Sections(document, grammar, outline), grammar):
+        room -= len(ordering.earlier) + len(ordering.later)
+        if room < 0:
+            break
+        if not _is_stated(ordering, outline):
+            found.setdefault((ordering.earlier, ordering.later), ordering)
+    return [*found.values()]
+
+
+def _is_stated(ordering: Ordering, outline: Outline) -> bool:
+    """Whether the later entries already require the earlier items, as ``(after #2)`` does."""
+    return all(
+        isinstance(node, int) and set[Node](outline.entries[node].requires) >= {*ordering.earlier}
+        for node in ordering.later
+    )
+
+
+def _read_all(document: Document, sections: Sections, grammar: Grammar) -> Iterator[Ordering]:
+    names = Names(sections.all, grammar)
+    is_reversed = any(map(_reverses_arrows, sections.passages))
+    for arrow in _read_all_arrows(document, sections, names):
+        yield Ordering(arrow.later, arrow.earlier, arrow.start, arrow.end) if is_reversed else arrow
+    for passage in sections.passages:
+        for pair in read_dependencies(passage, names):
+            yield Ordering(*pair, passage.start, passage.end)
+        for pair in read_sequence(passage, names, sections.all):
+            yield Ordering(*pair, passage.start, passage.end)
+
+
+def _reverses_arrows(passage: Passage) -> bool:
+    # "A → B means B depends on A" is the usual direction.
+    is_usual = re.search(r"[→>] ?(\w+)\W+(?:means |signifie )?\1\b", passage.text)
+    return bool(_LEGEND.search(passage.text)) and not is_usual
+
+
+def _read_all_arrows(document: Document, sections: Sections, names: Names) -> Iterator[Ordering]:
+    for passage in sections.passages:
+        about_order = _is_about_order(passage)
+        if about_order and ARROW.search(passage.text):
+            counts_from_zero = re.search(r"(?<![\w.])0\b", passage.text)
+            names.number_entries(passage.section, 0 if counts_from_zero else 1)
+        for pair in read_arrows(passage.text, names, passage.section, about_order=about_order):
+            yield Ordering(*pair, passage.start, passage.end)
+    source = _COMMENT.sub(
+        lambda comment: " " * len(comment[0]), document.source[: document.read_to]
+    )
+    for opening, closing in find_fences(source):
+        rows = [*_ROW.finditer(source, opening.end(), closing.start())]
+        texts = [unaccented(row[1][:LONGEST]) for row in rows]
+        for index, pair in _read_block(opening[2].strip().lower(), texts, names):
+            yield Ordering(*pair, *rows[index].span(1))
+
+
+def _is_about_order(passage: Passage) -> bool:
+    """Whether the passage or its heading speaks of nothing but an order, so that "1 → 2" is no change of a value."""
+    section = passage.section
+    if section.entry is not None:
+        return False
+    if not re.search(r"[a-z]", passage.text) and not section.is_listed:
+        return True
+    heading = section.parent if section.is_listed and section.parent else section
+    return bool(_ABOUT_ORDER.search(passage.text) or _ABOUT_ORDER.search(heading.title))
+
+
+def _read_block(language: str, rows: list[str], names: Names) -> Iterator[tuple[int, Pair]]:
+    if language == "mermaid":
+        yield from read_flowchart(rows, names)
+    elif language in ("", "text", "txt", "plain", "plaintext", "ascii"):
+        for index, row in enumerate(rows):
+            only_numbers = not re.search(r"[a-z]", row)
+            # Two blanks between names separate the columns of a drawing.
+            for chain in re.split(r"(?<=[\w)]) {2,}(?=[\w#])", row):
+                for pair in read_arrows(chain, names, None, about_order=only_numbers):
+                    yield index, pair
+        yield from read_drawing(rows, names)

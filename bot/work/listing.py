@@ -1,0 +1,145 @@
+"""The entries of one description as they count for a viewer: which items each stands for, and what those wait for."""
+
+from collections import defaultdict
+from collections.abc import Callable, Mapping
+from typing import Protocol
+
+from bot.frozen import dataclass, field, replace
+from bot.record.fact import PlanEntry
+from bot.record.link import Link, Origin
+from bot.state.feature_tables.plans import ENTRIES, MATCHED, SERVED, Entries
+from bot.state.model import State
+from bot.vocabulary import IssueId, RepoId
+from bot.work.near import Near
+
+
+@dataclass(slots=True)
+class Listing:
+    entries: list[PlanEntry] = field(default_factory=list)
+    """The pieces of work: each has an item or a box, or is unresolved."""
+    goals: list[PlanEntry] = field(default_factory=list)
+    """The plain entries that have no work."""
+    items_at: dict[int, tuple[IssueId, ...]] = field(default_factory=dict)
+    """The items of each entry, by its position among all entries of the description."""
+    requires: dict[IssueId, dict[IssueId, Link]] = field(default_factory=dict)
+    """For each item that the entries stand for by name, the dependencies that they state."""
+    required_by: dict[IssueId, list[IssueId]] = field(default_factory=dict)
+    stated: set[IssueId] = field(default_factory=set)
+    """The items whose entry is a statement. The others are parts only by inference."""
+    matched: set[IssueId] = field(default_factory=set)
+    """The parts that belong to their entry only because they have its words."""
+    mentioned: set[IssueId] = field(default_factory=set)
+    """The items that the description names and that exist, also those that are hidden or unconfirmed."""
+    naming: dict[IssueId, list[PlanEntry]] = field(default_factory=dict)
+    """For each item in ``requires``, its entries as they are stored: they may name hidden and missing items."""
+
+
+_EMPTY = Listing()
+
+
+class Links(Protocol):
+    """What this file needs of ``Graph``."""
+
+    state: State
+
+    @property
+    def sees(self) -> Callable[[RepoId], bool]: ...
+
+    @property
+    def masters(self) -> frozenset[IssueId]: ...
+
+    def near(self, item: IssueId) -> Near: ...
+
+
+def read_listing(plan: IssueId, graph: Links) -> Listing:
+    known = ENTRIES.of(graph.state).get(plan)
+    return _EMPTY if known is None else _Reader(plan, known, graph).read()
+
+
+class _Reader:
+    def __init__(self, plan: IssueId, known: Entries, graph: Links) -> None:
+        self._plan = plan
+        self._known = known
+        self._graph = graph
+        self._near = graph.near(plan)
+        self._listing = Listing()
+        statement = graph.state.statements.get(Origin(plan))
+        for evidence in statement.evidence if statement else ():
+            self._listing.mentioned.update((evidence.link.source, evidence.link.target))
+
+    def read(self) -> Listing:
+        added = self._find_unnamed_parts()
+        for position, entry in enumerate(self._known.entries):
+            if not entry.loose or self._plan in self._graph.masters:
+                self._add_entry(position, entry, added.get(position, []))
+        return self._listing
+
+    def _add_entry(self, position: int, entry: PlanEntry, unnamed: list[IssueId]) -> None:
+        listing = self._listing
+        named = self._near.named
+        is_inferred = entry.loose or entry.in_passing
+        items = [item for item in entry.items if self._may_be_part(item, is_inferred=is_inferred)]
+        needed = {
+            item: named[item] for item in entry.requires if item in named and item not in items
+        }
+        for item in filter(named.__contains__, items):
+            listing.requires.setdefault(item, {}).update(needed)
+            for dependency in needed:
+                listing.required_by.setdefault(dependency, []).append(item)
+            listing.naming.setdefault(item, []).append(entry)
+            if not is_inferred:
+                listing.stated.add(item)
+        counted = replace(
+            entry,
+            items=tuple(dict.fromkeys((*items, *unnamed))),
+            requires=tuple(needed),
+            unresolved=entry.unresolved or not all(map(self._is_found, entry.items)),
+        )
+        listing.items_at[position] = counted.items
+        if counted.items or counted.ticked is not None or counted.unresolved:
+            listing.entries.append(counted)
+        elif not entry.items and self._near.parts.keys().isdisjoint(entry.cites):
+            listing.goals.append(counted)
+
+    def _is_found(self, item: IssueId) -> bool:
+        """Whether the viewer can tell that ``item`` exists. A hidden item and a missing one look the same."""
+        exists = item in self._listing.mentioned or item in self._graph.state.items
+        return exists and self._graph.sees(item.repo)
+
+    def _find_unnamed_parts(self) -> Mapping[int, list[IssueId]]:
+        """Find, by position, the parts that a split filed for an entry or that have its words as their title."""
+        state = self._graph.state
+        served = SERVED.of(state).get(self._plan)
+        matches = MATCHED.of(state).get(self._plan, ())
+        found = defaultdict[int, list[IssueId]](list)
+        if not served and not matches:
+            return found
+        entries = self._known.entries
+        positions = {entry.start: position for position, entry in enumerate(entries)}
+        for line in served.lines if served and served.text == self._known.text else ():
+            if line.item and line.item in self._near.parts and line.start in positions:
+                found[positions[line.start]].append(line.item)
+        filed = {item for items in found.values() for item in items}
+        for position, part in matches:
+            is_free = (
+                position not in found and position < len(entries) and not entries[position].items
+            )
+            if is_free and part in self._near.parts and part not in filed:
+                found[position].append(part)
+                self._listing.matched.add(part)
+        return found
+
+    def _may_be_part(self, item: IssueId, *, is_inferred: bool) -> bool:
+        """Whether a listed ``item`` is work of the plan: a list may also name the parent, or siblings."""
+        near = self._near
+        if item in near.parts or item in near.served_by:
+            return True
+        if item not in near.named or item in near.parents:
+            return False
+        if is_inferred and item in near.needed_by:
+            return False  # As a part it would not wait for the plan.
+        theirs = ENTRIES.of(self._graph.state).get(item) if item in near.named_by else None
+        is_mutual = theirs is not None and any(
+            self._plan in entry.items for entry in theirs.entries
+        )
+        return not is_mutual or self._plan in self._graph.masters

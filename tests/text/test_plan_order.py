@@ -1,0 +1,145 @@
+"""The order that a plan's text gives its entries."""
+
+import pytest
+
+from bot.orchestrator.inputs.text_parsing import reading_of
+from bot.text.relations import grammar
+
+PLAN = """## Sub-issues
+- [ ] G1 (#11) — Store cards
+- [ ] G2 (#12) — Sell cards
+- [ ] G3 (#13) — Redeem cards
+- [ ] G4 (#14) — Refund cards
+
+## Order
+"""
+PHASES = "{}\n\n## Phase 1\n- [ ] #11\n- [ ] #12\n\n## Phase 2{}\n- [ ] #13\n"
+
+
+def read_pairs(source):
+    """Return each pair as ``earlier>later``: the number of an item, or ``e0`` for the first entry if it has none."""
+    outline = reading_of(source, grammar(), plan=True).outline
+
+    def name(node):
+        if not isinstance(node, int):
+            return node.number
+        stands = outline.entries[node].stands
+        return stands[0].number if stands else f"e{node}"
+
+    pairs = {
+        f"{name(earlier)}>{name(later)}"
+        for ordering in (outline.order if outline else ())
+        for earlier in ordering.earlier
+        for later in ordering.later
+    }
+    return " ".join(sorted(pairs))
+
+
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize(
+    ("words", "pairs"),
+    [
+        ("G1 → G2 → G3", "11>12 12>13"),
+        ("#11 -> {#12, #13} -> #14", "11>12 11>13 12>14 13>14"),
+        ("#11->#12=>#13", "11>12 12>13"),
+        ("#11 -&gt; #12", "11>12"),
+        ("**Critical path:** `G1 ⇒ G3`; G2 --> G4.", "11>13 12>14"),
+        ("#11 → #12, #13 → #14", "11>12 11>13 12>14 13>14"),
+        ("#11 (storage) → #12 (shop) + #13 (till)", "11>12 11>13"),
+        ("Storage (#11) → Shop (#12)", "11>12"),
+        ("#11 → review → #12", "11>12"),
+        ("#12 ← #11", "11>12"),
+        ("[#11](https://github.com/a/b/issues/11) → a/b#12", "11>12"),
+        ("First #11, then #12 and #13.", "11>12 11>13"),
+        ("An arrow means depends on.\n\n#12 → #11", "11>12"),
+        ("A → B means B depends on A.\n\n#11 → #12", "11>12"),
+        ("G3 depends on G1 and G2, and blocks G4.", "11>13 12>13 13>14"),
+        ("G2 needs G1, G4 needs G3.", "11>12 13>14"),
+        ("- G4 après G1–G3", "11>14 12>14 13>14"),
+        ("Once G1 is merged, G2 can start.", "11>12"),
+        ("G2 cannot start before G1.", "11>12"),
+        ("1. G1\n2. G2 and G3 in parallel\n3. G4", "11>12 11>13 12>14 13>14"),
+        ("| Task | Depends on |\n|-|-|\n| G2 | G1 |", "11>12"),
+        ("```\nG1 ─► G2     G3 ─► G4\n```", "11>12 13>14"),
+        ("```\nG1 ─► G2 ─┐\n └──► G3 ─┴─► G4\n```", "11>12 11>13 12>14 13>14"),
+        ("```text\n#11 storage\n  |\n  v\n#12 shop\n```", "11>12"),
+        ("```\n#11 --+--> #12\n      +--> #13\n```", "11>12 11>13"),
+        (
+            '```mermaid\ngraph TD\n A["#11 (db)"] --> B[Shop #12] & G3\n B ==> I14\n```',
+            "11>12 11>13 12>14",
+        ),
+        ("```mermaid\nflowchart LR\n G2 -->|depends on| G1\n G3 -. related .-> G4\n```", "11>12"),
+        ("```mermaid\ngraph LR; G1-->G2; G2-->G3\n```", "11>12 12>13"),
+        ("```mermaid\ngraph LR\n A[Store cards] --> B[Sell cards]\n```", "11>12"),
+    ],
+)
+def test_arrows_and_words_order_the_entries(words, pairs, newline):
+    assert read_pairs((PLAN + words).replace("\n", newline)) == pairs
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "G1, G2, G3",
+        "- G1\n- G2",
+        "G1 <-> G2",
+        "#11 → moved to #12",
+        "G2 does not depend on G1.",
+        "G3 needs G1 or G2.",
+        "Should G2 wait for G1?",
+        "~~G1 → G2~~",
+        "> G1 → G2",
+        "<!--\n```\nG1 → G2\n```\n-->",
+        "```python\nG1 -> G2\n```",
+        "```\n#11\n├── #12\n└── #13\n```",
+        "```mermaid\nsequenceDiagram\n G1-->G2: hello\n```",
+    ],
+)
+def test_other_words_about_entries_state_no_order(words):
+    assert read_pairs(PLAN + words) == ""
+
+
+@pytest.mark.parametrize(
+    ("above", "beside"),
+    [
+        ("", " (after phase 1)"),
+        ("", "\nStarts once Phase 1 is complete.\n"),
+        ("", "\n**Dépend de :** la phase 1\n"),
+        ("", " (after the previous phase)"),
+        ("Phase 1 → Phase 2", ""),
+        ("Phase 1 must be finished before Phase 2 starts.", ""),
+        ("The phases run in order. Within a phase, work is parallel.", ""),
+        ("Each phase starts after the previous one.", ""),
+        ("Les phases sont séquentielles.", ""),
+    ],
+)
+def test_phase_that_states_an_order_waits_for_the_whole_earlier_phase(above, beside):
+    assert read_pairs(PHASES.format(above, beside)) == "11>13 12>13"
+
+
+@pytest.mark.parametrize(
+    ("source", "pairs"),
+    [
+        (PHASES.format("", ""), ""),
+        (PHASES.format("The phases are not sequential.", ""), ""),
+        (PHASES.format("We use phases in order to ship early.", ""), ""),
+        ("## Tasks\n1. #11\n2. #12", ""),
+        ("## Tasks, in order of priority\n1. #11\n2. #12", ""),
+        ("## Tasks (in no particular order)\n1. #11\n2. #12", ""),
+        ("## Order management\n1. [ ] #11\n2. [ ] #12", ""),
+        ("Events must arrive in order.\n\n- [ ] #11\n- [ ] #12", ""),
+        ("## Tasks\n1. #11 Upgrade Vue 1 → 2\n2. #12 Expire after 1 day", ""),
+        ("## Tasks (in order)\n- #11\n- #12\n- #13", "11>12 12>13"),
+        ("À faire dans cet ordre :\n- [ ] #11\n- [ ] #12", "11>12"),
+        ("## Tasks (order: 1 → {2,3})\n- #11\n- #12\n- #13", "11>12 11>13"),
+        ("## Tasks\n- #11\n- #12\n\n## Order\n2 → 1", "12>11"),
+        ("## Tasks\n1. #11\n2. #12\n\n1 → 2", "11>12"),
+        ("## Tasks\n1. #11\n2. #12 (after step 1)\n3. #13 (depends on 1, 2)", "11>12 11>13 12>13"),
+        ("- [ ] T001 Model\n- [ ] T002 [P] View (depends on T001)", "e0>e1"),
+        ("## Tasks\n| # | What | Notes |\n|-|-|-|\n| 1 | Cut | |\n| 2 | Sew | needs #1 |", "e0>e1"),
+        ("- [ ] #11 Schema\n- [ ] #12 API\n\nSchema → API", "11>12"),
+        ("The order is #11 → #12.", "11>12"),
+    ],
+)
+def test_list_has_an_order_only_if_it_says_so(source, pairs):
+    assert read_pairs(source) == pairs

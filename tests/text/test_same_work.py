@@ -1,0 +1,27 @@
+"""Whether a line of a plan and the title of an issue name the same work."""
+
+import pytest
+
+from bot.text.same_work import measure_likeness, read_wording
+
+
+@pytest.mark.parametrize(
+    ("line", "title", "is_same"),
+    [
+        ("Write it", "write it.", True),
+        ("Cards", "[FEATURE] Cards", True),
+        ("Store wish lists", "feat(db): storing wish lists", True),
+        ("Store wish lists — one table, no cache", "Store the wish list", True),
+        ("Share a wish list", "Share a wish list by link", True),
+        ("T1.2 — Schema", "T1.2: Tables and schema for orders", True),
+        ("Exporter les factures", "Export des factures", True),
+        ("Export all open orders as CSV", "Import all open orders as CSV", False),
+        ("Test the search index", "Search index", False),
+        ("Page 1", "Page 2", False),
+        ("Web shop — cart", "Web shop — search", False),
+        ("Cards", "Refund gift cards", False),
+        ("T1 — Parser", "T2 — Parser errors", False),
+    ],
+)
+def test_line_and_title_match_only_if_they_name_the_same_work(line, title, is_same):
+    assert bool(measure_likeness(read_wording(line), read_wording(title))) is is_same
