@@ -166,8 +166,10 @@ PHRASES = _table(
         (
             Relation.RELATES,
             False,
-            "related to?, relates to, coordinate with, "
-            "lie|liee a, en lien avec, ai|avons|viens de? ferme|fermer|corrige|resolu",
+            (
+                "related to?, relates to, coordinate with, "
+                "lie|liee a, en lien avec, ai|avons|viens de? ferme|fermer|corrige|resolu"
+            ),
         ),
     )
 )

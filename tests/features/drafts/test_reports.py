@@ -53,7 +53,9 @@ def test_an_update(language: str, order: str) -> None:
     ],
 )
 def test_summary_and_changelog(language: str, order: str) -> None:
-    harness = linked(f"- [ ] {ENTRY}", language=language, propose_updates=False)
+    harness = linked(
+        f"- [ ] {ENTRY}\n- [ ] Tell the press", language=language, propose_updates=False
+    )
     for nth in "12":
         close(harness, work(harness, f"{ENTRY} {nth}", HERE))
     drop(harness, work(harness, "A logo", HERE))

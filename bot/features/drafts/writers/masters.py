@@ -46,7 +46,7 @@ def progress(item: IssueId, audience: Audience) -> Progress:
     elif blockers:
         status = Status.BLOCKED
     else:
-        status = Status.DONE if 0 < total == done else Status.OPEN
+        status = Status.DONE if plan.can_be_closed(item, audience.work) else Status.OPEN
     newest = sorted(work, key=lambda one: (-audience.since(one), one))
     finished = tuple(one for one in newest if is_done(one, state))
     dropped = tuple(one for one in newest if ending(one, state) is Why.NOT_PLANNED)
