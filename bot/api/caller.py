@@ -129,7 +129,9 @@ class Caller(Passages):
         if held and held.pull and held.pull.repo in self.sees:
             row["pull_request"] = str(self.name(held.pull))
         standing = (work or self.work()).standing(item)
-        reasons = [str(reason_words(reason, self.name)) for reason in standing.reasons]
+        reasons = [
+            str(reason_words(reason, self.name, words=self.words)) for reason in standing.reasons
+        ]
         return {**row, "work_status": standing.status.value, "reasons": reasons}
 
     async def provenance(self, repo: RepoId) -> Provenance:

@@ -31,4 +31,10 @@ def _is_in_entry(offset: int, source: str, outline: Outline) -> bool:
         return False
     entry = outline.entries[position - 1]
     is_work = entry.counts is not Counts.NOWHERE and bool(entry.stands or entry.ticked is not None)
-    return is_work and not _UNINDENTED_LINE.search(source, entry.end, offset + 1)
+    if not is_work or offset < entry.end:
+        return is_work
+    # In a list of steps without items, such a line speaks of the issue.
+    lists_items = any(
+        other.stands and other.counts is not Counts.NOWHERE for other in outline.entries
+    )
+    return lists_items and not _UNINDENTED_LINE.search(source, entry.end, offset + 1)

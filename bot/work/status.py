@@ -228,6 +228,12 @@ class Work(DependencyGraph):
         """The own and inherited dependencies of ``item`` that may hold a gate."""
         return [needed for needed in self._inherited(item) if not needed.order]
 
+    def unresolved_to_merge(self, pull: IssueId) -> list[BlockerReference]:
+        """The unresolved references of ``pull`` and of the issues that it closes, waived or not."""
+        items = (pull, *list_issues_to_close(pull, self))
+        references = dict.fromkeys(found for item in items for found in self.references(item))
+        return [found for found in references if found.is_unresolved(self.sees)]
+
     def _is_imposed(self, dependency: Dependency) -> bool:
         """Whether somebody other than the pull request's author states the dependency, outside the description."""
         record, author = self.state.links[dependency.link], self.state.items[dependency.of].author

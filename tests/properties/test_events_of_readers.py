@@ -59,7 +59,13 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
     state = harness.state
     here = (item for item in state.items if item.repo == harness.id("WAZAA#29").repo)
     assert links == {link for link, record in state.links.items() if record.confirmed}
-    assert blocked == {*filter(Audience(state, harness.history.text, "").work.unmet, here)}
+    work = Audience(state, harness.history.text, "").work
+    assert blocked == {
+        item
+        for item in here
+        if work.unmet(item)
+        or any(found.is_unresolved(work.sees) for found in work.references(item))
+    }
 
 
 @given(opened, openly, hidden, hidden, st.booleans())

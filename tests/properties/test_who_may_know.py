@@ -480,7 +480,7 @@ def test_what_was_public_once_tells_nothing_after_it_was_hidden() -> None:
         return [(deed.kind, deed.content) for deed in harness.deeds()]
 
     shown = deeds(closed=False)
-    assert shown[-1] == ("label-removed", "blocked")
+    assert ("label-removed", "blocked") not in shown, "it waits as for a missing item"
     assert [deed for deed in deeds(closed=True) if deed[0] != "issue-closed"] == shown
 
 
@@ -494,4 +494,4 @@ def test_what_an_installation_took_along_is_shown_no_more() -> None:
     harness.flow()
 
     assert harness.shown("WAZAA#29") == []
-    assert harness.labels("WAZAA#29") == []
+    assert harness.labels("WAZAA#29") == ["blocked"], "its text still names a blocker"

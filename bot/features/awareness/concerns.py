@@ -120,7 +120,7 @@ def _is_held(item: IssueId, work: OpenWork) -> bool:
 
 def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
     path = work.critical_path(master)
-    if not path or work.around(first := path[0]).blockers:
+    if not path or work.model.is_blocked(first := path[0]):
         return None
     if has_worker := work.has_worker(first):
         since = Instant(max(work.moved(first), work.ready(first)) + WEEK)
@@ -132,7 +132,7 @@ def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
 
 def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
     around = work.around(item)
-    if around.blockers or not around.ended or _is_held(item, work):
+    if work.model.is_blocked(item) or not around.ended or _is_held(item, work):
         return None
     last = max(around.ended, key=work.since)
     ended = work.since(last)
@@ -171,7 +171,7 @@ def unowned(item: IssueId, work: OpenWork) -> Signal | None:
 
 def stale(item: IssueId, work: OpenWork) -> Signal | None:
     around = work.around(item)
-    if around.blockers or around.parts or _is_held(item, work):
+    if work.model.is_blocked(item) or around.parts or _is_held(item, work):
         return None
     moved = max(work.moved(item), work.ready(item))
     days = (work.now - moved) // DAY

@@ -1,6 +1,6 @@
 """What this feature adds to the tables of the core."""
 
-from bot.features.checks import link_guards
+from bot.features.checks import link_guards, regrouping
 from bot.features.checks.commands import MEANINGS, ROWS
 from bot.features.checks.events import EVENTS
 from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED
@@ -24,7 +24,7 @@ CHECKS = Feature(
     link_guards=(LinkGuard(link_guards.guarded, link_guards.keys_for, link_guards.places_for),),
     folds=FOLDS,
     tables=(WAIVED, QUEUED),
-    wordings=(*WORDINGS, PLAN_WORDING, link_guards.WORDING),
+    wordings=(*WORDINGS, PLAN_WORDING, link_guards.WORDING, regrouping.WORDING),
     sentences=SENTENCES,
     writes=tuple(
         WriteKind(

@@ -6,14 +6,15 @@ from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.guesses import guesses
-from bot.orchestrator.say.unresolved import Cause, Unresolved, unresolved
+from bot.orchestrator.say.unresolved import Cause, Unresolved, find_inherited, unresolved
 from bot.record.link import Link, Origin
 from bot.state.cycles import Path, cycle_through
 from bot.state.feature_tables.branches import based_on
 from bot.state.feature_tables.waivers import WAIVED, Waiver
-from bot.state.model import Proof, State
+from bot.state.model import Proof
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.work.closing import Closer, closings
+from bot.work.references import is_text_waived
 from bot.work.status import Work
 
 
@@ -38,8 +39,8 @@ class Dependency:
 class Findings:
     """``open``, ``waived`` and ``done``: the dependencies of ``item``. ``needed_by``: its dependents.
 
-    ``unread``: the dependencies that its texts state and that lead to no link. ``misread``: those of them that count as
-    open. ``circle``: a cycle through ``item``.
+    ``unread``: the dependencies that it states or inherits and that lead to no link. ``misread``: those of them that
+    count as open. ``circle``: a cycle through ``item``.
 
     The other fields never block. ``guessed``: dependencies that words may mean. ``based_on``: the open pull requests
     from its base branch. ``left_open``: the issues that it says it closes, and that its merge will not close.
@@ -84,8 +85,9 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
     needed = needs(item, audience, beside)
     left = [one for one in needed if not one.done]
     waived = tuple(one for one in left if one.waived)
-    unread = tuple(unresolved(item, audience))
-    if audience.state.app is not None and _has_lost(item, audience):
+    inherited = tuple(find_inherited(item, audience))
+    unread = (*unresolved(item, audience), *inherited)
+    if audience.state.app is not None and not inherited and _has_lost(item, audience):
         unread += (Unresolved(Origin(item), 1, "", Cause.LOST),)
     closers = closings(item, audience.work).items()
     stated = {one.item for one in needed}
@@ -97,7 +99,7 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
         needed_by=tuple(sorted(audience.work.needed_by(item))),
         unread=unread,
         misread=tuple(
-            one for one in unread if not one.inverse and not _excuses(waiver, one, state)
+            one for one in unread if not one.inverse and not is_text_waived(item, one.origin, state)
         ),
         guessed=tuple(one for one in _guessed(item, audience) if one[0].target not in stated),
         based_on=tuple(one for one in based_on(item, state) if one not in stated),
@@ -142,15 +144,6 @@ def _cycle(item: IssueId, left: list[Dependency], audience: Audience) -> Path | 
         if path is not None:
             return path
     return None
-
-
-def _excuses(waiver: Waiver | None, one: Unresolved, state: State) -> bool:
-    """Whether ``waiver`` covers an unresolved dependency: only if its text has not changed since."""
-    if waiver is None:
-        return False
-    if one.origin.comment:
-        return state.statements[one.origin].at <= waiver.at
-    return waiver.body == state.items[one.origin.item].body
 
 
 def _guessed(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:

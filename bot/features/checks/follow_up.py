@@ -59,8 +59,10 @@ def _further(decided: Decided, state: State) -> Iterator[Inbound]:
 
 def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
     """For a re-run: read the texts of ``item`` again, and fetch the dependencies that may send no webhook."""
-    yield from filter(None, (text_at(origin, state) for origin in texts_of(item, state)))
-    needed = {one.item for one, _ in for_readers(state, item.repo).to_merge(item)}
+    work = for_readers(state, item.repo)
+    origins = {*texts_of(item, state), *(found.origin for found in work.unresolved_to_merge(item))}
+    yield from filter(None, (text_at(origin, state) for origin in sorted(origins)))
+    needed = {one.item for one, _ in work.to_merge(item)}
     yield from (
         LookDue(one)
         for one in sorted(needed)

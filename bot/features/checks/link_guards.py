@@ -3,10 +3,11 @@
 Pure. Only pull requests that the readers of the thread may know of count.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import permutations
 from typing import ClassVar
 
+from bot.features.checks.regrouping import GateKept, collect_holds, find_items_below
 from bot.features.checks.verdict import TEXTS
 from bot.orchestrator.inputs.command_answer import Answer, Speaker, right_in
 from bot.orchestrator.inputs.situation import Situation
@@ -43,9 +44,23 @@ def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
 
     Closed ones count too: otherwise somebody could close one, remove the link and reopen it.
     """
+    return _select_gated(_waiting(link, state), where, state)
+
+
+def _find_held_below(regrouped: Sequence[IssueId], where: RepoId, state: State) -> list[IssueId]:
+    """Find the gated pull requests that wait, and that a new role of the ``regrouped`` items could free."""
+    if not regrouped or not any(
+        level_of(state, repo) is CheckLevel.GATE for repo in state.repositories
+    ):
+        return []
+    pulls = _select_gated(find_items_below(regrouped, state), where, state)
+    return [pull for pull in pulls if collect_holds(pull, state)]
+
+
+def _select_gated(items: Iterable[IssueId], where: RepoId, state: State) -> list[IssueId]:
     return [
         pull
-        for pull in dict.fromkeys(_waiting(link, state))
+        for pull in dict.fromkeys(items)
         if level_of(state, pull.repo) is CheckLevel.GATE
         and state.repositories[pull.repo].installation is not None
         and may_know(state, pull.repo, where)
@@ -62,7 +77,7 @@ def _waiting(link: Link, state: State) -> Iterator[IssueId]:
         return
     work = for_readers(state, None)
     for start in _waiters(link, work):
-        for item in (start, *reached(start, work.parts)):
+        for item in (start, *reached(start, work.heirs)):
             yield from (item, *work.near(item).closed_by)
 
 
@@ -70,13 +85,17 @@ def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
     """The items to which ``link`` gives a dependency, or passes one on."""
 
     def needs_any(item: IssueId) -> bool:
-        return any(map(work.needs, (item, *work.ancestors(item))))
+        return any(map(work.needs, (item, *work.ancestors(item)))) or any(work.references(item))
 
-    closing = link.relation is Relation.CLOSES and needs_any(link.target)
-    if closing or link.relation is Relation.DEPENDS_ON:
+    inherits = link.relation is Relation.CLOSES or (
+        link.relation is Relation.DUPLICATES and work.original(link.source) != link.source
+    )
+    if (inherits and needs_any(link.target)) or link.relation is Relation.DEPENDS_ON:
         yield link.source
     for one, other in permutations((link.source, link.target)):
-        if work.parts(one).get(other) == link and (needs_any(one) or work.needs(other)):
+        if work.parts(one).get(other) == link and (
+            needs_any(one) or work.needs(other) or any(work.references(other))
+        ):
             yield other
         if work.near(one).named.get(other) == link:
             yield from (
@@ -84,8 +103,13 @@ def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
             )
 
 
-def keys_for(links: Iterable[Link], where: RepoId, state: State) -> Iterator[str]:
-    """The keys that a decision reads if it may remove ``links``."""
+def keys_for(
+    links: Iterable[Link], regrouped: Sequence[IssueId], where: RepoId, state: State
+) -> Iterator[str]:
+    """The keys that a decision reads if it may remove ``links``, or give ``regrouped`` another role."""
+    if below := _find_held_below(regrouped, where, state):
+        for start in (*regrouped, *below):
+            yield from map(keys.item_key, merge_grounds(start, state))
     for link in links:
         pulls = held(link, where, state)
         read = (one for pull in pulls for one in merge_grounds(pull, state))
@@ -93,20 +117,34 @@ def keys_for(links: Iterable[Link], where: RepoId, state: State) -> Iterator[str
             yield keys.item_key(item)
 
 
-def places_for(links: Iterable[Link], where: RepoId, state: State) -> Iterator[RepoId]:
-    """The other repositories in which somebody needs a right to remove ``links``."""
+def places_for(
+    links: Iterable[Link], regrouped: Sequence[IssueId], where: RepoId, state: State
+) -> Iterator[RepoId]:
+    """The other repositories in which somebody needs a right for the same."""
+    yield from (
+        pull.repo for pull in _find_held_below(regrouped, where, state) if pull.repo != where
+    )
     for link in links:
         yield from (pull.repo for pull in held(link, where, state) if pull.repo != where)
 
 
-def guarded(answer: Answer, speaker: Speaker, situation: Situation) -> Answer:
-    """``answer``, or a refusal if it removes a link that the speaker may not remove."""
+def guarded(
+    answer: Answer, regrouped: Sequence[IssueId], speaker: Speaker, situation: Situation
+) -> Answer:
+    """Return ``answer``, or a refusal if it takes a dependency from a gate that the speaker may not waive."""
     here = speaker.repository
-    for fact in answer.facts if here is not None else ():
-        if here is not None and isinstance(fact, LinkDeclined):
-            for pull in held(fact.link, here.id, situation.known):
-                if not right_in(pull.repo, speaker, situation).covers(WAIVING):
-                    return Answer(DependencyKept(fact.link, pull))
+    if here is None or not answer.facts:
+        return answer
+    known = situation.known
+    for link in (fact.link for fact in answer.facts if isinstance(fact, LinkDeclined)):
+        for pull in held(link, here.id, known):
+            if not right_in(pull.repo, speaker, situation).covers(WAIVING):
+                return Answer(DependencyKept(link, pull))
+    for pull in _find_held_below(regrouped, here.id, known):
+        if not right_in(pull.repo, speaker, situation).covers(WAIVING):
+            after = situation.after(answer.facts).known
+            if collect_holds(pull, known) - collect_holds(pull, after):
+                return Answer(GateKept(pull))
     return answer
 
 

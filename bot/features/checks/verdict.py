@@ -10,7 +10,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.name_suggestion import nearest
 from bot.orchestrator.say.unresolved import Cause, Unresolved
 from bot.orchestrator.say.wording import minute
-from bot.record.link import Link
+from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.model import Proof
 from bot.text.escape import quoted
@@ -56,7 +56,7 @@ def report(
             _annotation(note, audience)
             for one in found
             for note in one.unread
-            if not note.origin.comment
+            if note.origin == Origin(one.item)
         ),
         tuple(_buttons(found, say)),
     )
@@ -64,7 +64,7 @@ def report(
 
 
 def _as_status(run: CheckRun, found: Sequence[Findings], audience: Audience) -> CheckRun:
-    """One line says why. Its address is that of the first open dependency, or else of the pull request."""
+    """One line says why. Its address is that of the first open dependency, or else of the text to correct."""
     waiting = next((pull for pull in found if not pull.free), found[0])
     item, why = waiting.item, ""
     if waiting.open:
@@ -72,6 +72,7 @@ def _as_status(run: CheckRun, found: Sequence[Findings], audience: Audience) -> 
         if waiting.circle is not None:
             why = " → ".join(map(audience.short, waiting.circle[:NAMES]))
     elif waiting.misread:
+        item = waiting.misread[0].origin.item
         why = _reason(waiting.misread[0], audience).replace("`", '"')
     description = TEXTS[audience.language].status(
         title=Markdown(run.title),
@@ -122,7 +123,7 @@ def _about(one: Findings, audience: Audience) -> str:
     parts = (
         _list(say.open_head(), one.open, lambda row: _dependency(row, audience), say),
         _cycle(one, audience),
-        _list(say.unread_head(), one.unread, lambda row: _unread(row, audience), say),
+        _list(say.unread_head(), one.unread, lambda row: _unread(row, one.item, audience), say),
         _list(say.waived_head(), one.waived, lambda row: _dependency(row, audience), say),
         _waiver(one, audience),
         _list(say.done_head(), one.done, lambda row: _dependency(row, audience), say),
@@ -240,10 +241,11 @@ def _left_open(issue: IssueId, why: Closer, pull: IssueId, audience: Audience) -
     )
 
 
-def _unread(note: Unresolved, audience: Audience) -> str:
+def _unread(note: Unresolved, pull: IssueId, audience: Audience) -> str:
     statement = audience.state.statements.get(note.origin) if note.origin.comment else None
     return str(
         TEXTS[audience.language].unread_row(
+            name=audience.name(note.origin.item) if note.origin.item != pull else "",
             line=note.line if note.cause is not Cause.LOST else 0,
             login=statement.provenance.login if statement else "",
             why=Markdown(_reason(note, audience)),

@@ -90,7 +90,10 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     known = audience.state.items.get(item)
     if known is None or not known.is_open_pull or item.repo in audience.state.imports:
         return None
-    if own is None and not (any(audience.work.to_merge(item)) or closings(item, audience.work)):
+    work = audience.work
+    if own is None and not (
+        any(work.to_merge(item)) or work.unresolved_to_merge(item) or closings(item, work)
+    ):
         return None
     run = wanted(Refresh(item, CHECK), audience)
     return None if run is None or (own and own.text == run.digest()) else SweepDue((item,))

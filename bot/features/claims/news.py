@@ -10,7 +10,7 @@ from bot.state.feature_tables.approvals import approval_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import IssueId
 from bot.work.changes import touched
-from bot.work.events import Opening, work_step
+from bot.work.events import work_step
 
 READY, EDITED, OVERLAP = "ready", "claim.edited", "claim.overlap"
 
@@ -19,11 +19,8 @@ def _ready(step: Transition) -> Iterator[Change]:
     """What an import brings is not new, and its links may still be unread."""
     admitted = _admitted(step)
     openings = [opening for opening in work_step(step).openings() if opening.item not in admitted]
-    openings += [
-        Opening(item, None, frozenset(), tuple(sorted(groups, key=sorted)))
-        for item in admitted
-        if (groups := work_step(step).obstructed_for(item)) is not None
-    ]
+    for item in admitted:
+        openings += work_step(step).announce_ready(item)
     for opening in openings:
         if opening.item.repo not in step.before.imports:
             yield Change(

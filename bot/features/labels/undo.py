@@ -18,6 +18,7 @@ from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.templates import Texts
 from bot.vocabulary import Index, Instant, IssueId, Relation
+from bot.work.status import for_readers
 
 TEXTS = Texts(__file__)
 
@@ -53,7 +54,10 @@ def _blockers(item: IssueId, state: State) -> list[Link]:
 
 def _added(item: IssueId, known: State) -> Iterator[Act]:
     own, blockers = known.own.get((item, BLOCKED_LABEL)), _blockers(item, known)
-    if own is not None and own.text is not None and blockers:
+    if own is None or own.text is None or not blockers:
+        return
+    # An unresolved reference would keep the label; only a correction of its text ends that.
+    if not for_readers(known, item.repo).unresolved(item):
         yield Act(item, "label", own.at, blockers[-1])
 
 

@@ -24,6 +24,7 @@ from bot.state.visibility import may_know
 from bot.text.skills import label_digest
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId, Relation
+from bot.work.references import find_items_with_references
 
 TEXTS = Texts(__file__)
 
@@ -48,7 +49,7 @@ def shown(action: Refresh, audience: Audience) -> str:
 def _labelled(item: IssueId, audience: Audience) -> bool:
     """Whether ``item`` has a blocker, other than those for which a person undid the label."""
     blockers, links = audience.work.blockers(item), audience.state.links
-    return any(links[one.link].labelled for one in blockers)
+    return any(links[one.link].labelled for one in blockers) or bool(audience.work.unresolved(item))
 
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
@@ -85,9 +86,10 @@ def preview(reach: Reach) -> Markdown | None:
     label = settings_for(audience.state, audience.where).blocked_label
     blocked = {
         item
-        for item in audience.state.links_of
+        for item in {*audience.state.links_of, *find_items_with_references(audience.state)}
         if audience.readable(item) and label_of(audience.state, item.repo) == label
         if any(reach.shows(item, one.link) for one in audience.work.blockers(item))
+        or (reach.covers(item) and audience.work.unresolved(item))
     }
     if label is None:
         return None
@@ -99,15 +101,17 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     after = changes.after
     for item in changes.again:
         named = label_of(after, item.repo) is not None
-        if (named and _is_linked(item, after)) or (item, BLOCKED_LABEL) in after.own:
+        if (named and _may_be_blocked(item, after)) or (item, BLOCKED_LABEL) in after.own:
             yield Refresh(item, BLOCKED_LABEL)
     for item in sorted({*_dependants(changes)}):
         if label_of(after, item.repo) is not None:
             yield Refresh(item, BLOCKED_LABEL)
 
 
-def _is_linked(item: IssueId, state: State) -> bool:
-    """Whether ``item`` has a link that its readers see. Any such link may pass on a blocker."""
+def _may_be_blocked(item: IssueId, state: State) -> bool:
+    """Whether ``item`` states a blocker, or has a link that its readers see: any such link may pass one on."""
+    if any(state.statements[origin].blockers for origin in state.origins_of.get(item, ())):
+        return True
     others = (other_end(link, item) for link in state.links_at(item))
     return any(may_know(state, one.repo, item.repo) for one in others)
 

@@ -106,6 +106,12 @@ def _awaited(command: syntax.Link) -> tuple[Mention, ...]:
     return (command.target,) if waits else ()
 
 
+def _name_regrouped(command: syntax.Link | syntax.Confirm) -> tuple[Mention | None, ...]:
+    """Name both ends, unless the relation cannot take a blocker away."""
+    is_harmless = command.relation in (Relation.DEPENDS_ON, Relation.USES)
+    return () if is_harmless else (command.source, command.target)
+
+
 def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> Answer:
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
@@ -224,7 +230,7 @@ CALLED = LogDescription(
     LinkCalled, lambda call, log: f"{who(call.provenance)} called link: {log.link(call.link)}"
 )
 MEANINGS = (
-    CommandHandler(syntax.Link, _link, awaits=_awaited),
+    CommandHandler(syntax.Link, _link, awaits=_awaited, regroups=_name_regrouped),
     CommandHandler(syntax.Unlink, _unlink, reads=list_order_keys, removes=_named),
-    CommandHandler(syntax.Confirm, _confirm),
+    CommandHandler(syntax.Confirm, _confirm, regroups=_name_regrouped),
 )

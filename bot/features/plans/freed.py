@@ -22,6 +22,7 @@ from bot.state.tables import FeatureTable, unless_newer
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId
 from bot.work.reasons import Status
+from bot.work.references import is_text_waived
 from bot.work.status import Work
 
 TEXTS = Texts(__file__)
@@ -61,10 +62,17 @@ def due(item: IssueId, audience: Audience) -> WaitSeen | None:
 
 
 def _awaited(item: IssueId, work: Work) -> tuple[IssueId, ...]:
-    """The items that ``item`` waits for. A pull request waits as long as its check does."""
+    """The items that ``item`` waits for. A pull request waits as long as its check does.
+
+    The item itself stands for its unresolved references.
+    """
     is_pull = work.state.items[item].is_open_pull
     needed = (one for one, _ in work.to_merge(item)) if is_pull else work.blockers(item)
-    return tuple(sorted({one.item for one in needed if work.holds_up(item, one)}))
+    awaited = {dependency.item for dependency in needed if work.holds_up(item, dependency)}
+    references = work.unresolved_to_merge(item) if is_pull else work.unresolved(item)
+    if not all(is_text_waived(item, reference.origin, work.state) for reference in references):
+        awaited.add(item)
+    return tuple(sorted(awaited))
 
 
 def noted(inbound: Inbound, situation: Situation) -> Decision:

@@ -121,6 +121,10 @@ def _elsewhere(
     return other_repository(command.target, where, state)
 
 
+def _name_plan(command: Track | Untrack) -> tuple[Mention | None]:
+    return (command.target,)
+
+
 def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
     if fact.tracked:
         TRACKED.put(branch, fact.item, True, index)
@@ -146,8 +150,8 @@ def _sentence(fact: TrackingChanged, log: LogText) -> str:
 
 ROWS = (_row(Track), _row(Untrack))
 MEANINGS = (
-    CommandHandler(Track, _answer, elsewhere=_elsewhere, in_order=True),
-    CommandHandler(Untrack, _answer, elsewhere=_elsewhere, in_order=True),
+    CommandHandler(Track, _answer, elsewhere=_elsewhere, in_order=True, regroups=_name_plan),
+    CommandHandler(Untrack, _answer, elsewhere=_elsewhere, in_order=True, regroups=_name_plan),
 )
 FOLD = Fold(TrackingChanged, _fold)
 WORDING = MessageRenderer(TrackingReply, _render)

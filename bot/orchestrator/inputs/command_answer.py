@@ -80,6 +80,8 @@ class CommandHandler(Generic[AnyCommand]):
     )
     in_order: bool = False
     awaits: Callable[[AnyCommand], Iterable[Mention]] = lambda _: ()
+    regroups: Callable[[AnyCommand], Iterable[Mention | None]] = lambda _: ()
+    """The items whose parts, parents or originals it may change; ``None`` is the thread's item."""
 
 
 def submitter(by: Actor, repo: RepoId, situation: Situation) -> Provenance:

@@ -3,13 +3,19 @@
 A refusal reveals nothing: an item that is hidden from the thread is treated as nonexistent.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from bot.commands import command as syntax
 from bot.commands.arguments import Slot
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
+from bot.orchestrator.inputs.command_answer import (
+    Answer,
+    CommandHandler,
+    Speaker,
+    item_meant,
+    item_named,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
@@ -25,6 +31,7 @@ from bot.record.message import (
 from bot.record.observed import Lacks
 from bot.registry import Registry, derived
 from bot.state.model import State
+from bot.state.visibility import may_know
 from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, RepoId
 
@@ -33,12 +40,13 @@ from bot.vocabulary import IssueId, RepoId
 class LinkGuard:
     """``check`` returns a command's answer, or a refusal if it removes a link that must stay.
 
-    For the links that a command in a repository may remove, ``reads`` and ``elsewhere`` are as in ``CommandHandler``.
+    ``reads`` and ``elsewhere`` are as in ``CommandHandler``, for the links that a command in a repository may remove.
+    All three also get the items that it may regroup.
     """
 
-    check: Callable[[Answer, Speaker, Situation], Answer]
-    reads: Callable[[Iterable[Link], RepoId, State], Iterable[str]]
-    elsewhere: Callable[[Iterable[Link], RepoId, State], Iterable[RepoId]]
+    check: Callable[[Answer, Sequence[IssueId], Speaker, Situation], Answer]
+    reads: Callable[[Iterable[Link], Sequence[IssueId], RepoId, State], Iterable[str]]
+    elsewhere: Callable[[Iterable[Link], Sequence[IssueId], RepoId, State], Iterable[RepoId]]
 
 
 LINK_GUARDS = Registry[LinkGuard]()
@@ -47,9 +55,20 @@ LINK_GUARDS = Registry[LinkGuard]()
 def answer(command: syntax.Command, speaker: Speaker, situation: Situation) -> Answer:
     """Carry out one command that the speaker may give."""
     answered = _meaning_of(command).answer(command, speaker, situation)
+    if speaker.origin is None or speaker.repository is None:
+        return answered
+    regrouped = _list_regrouped(command, speaker.origin.item, speaker.repository, situation.known)
     for guard in LINK_GUARDS.rows:
-        answered = guard.check(answered, speaker, situation)
+        answered = guard.check(answered, regrouped, speaker, situation)
     return answered
+
+
+def _list_regrouped(
+    command: syntax.Command, here: IssueId, where: RepositorySnapshot, state: State
+) -> list[IssueId]:
+    mentions = _meaning_of(command).regroups(command)
+    items = (item_named(mention, here, where, state) for mention in mentions)
+    return [item for item in items if item is not None and may_know(state, item.repo, where.id)]
 
 
 def reads(
@@ -59,8 +78,11 @@ def reads(
     meaning = _meaning_of(command)
     yield from meaning.reads(command, here, state)
     if here is not None and where is not None:
+        regrouped = _list_regrouped(command, here, where, state)
         for guard in LINK_GUARDS.rows:
-            yield from guard.reads(meaning.removes(command, here, where, state), where.id, state)
+            yield from guard.reads(
+                meaning.removes(command, here, where, state), regrouped, where.id, state
+            )
 
 
 def elsewhere(
@@ -70,9 +92,10 @@ def elsewhere(
     meaning = _meaning_of(command)
     yield from meaning.elsewhere(command, where, state)
     if here is not None and where is not None:
+        regrouped = _list_regrouped(command, here, where, state)
         for guard in LINK_GUARDS.rows:
             yield from guard.elsewhere(
-                meaning.removes(command, here, where, state), where.id, state
+                meaning.removes(command, here, where, state), regrouped, where.id, state
             )
 
 

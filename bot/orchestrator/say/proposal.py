@@ -26,6 +26,8 @@ class Reach:
     audience: Audience
     links: tuple[Link, ...]
     shows: Callable[[IssueId, Link], bool]
+    covers: Callable[[IssueId], bool]
+    """Whether an item is affected."""
 
 
 Preview = Callable[[Reach], Markdown | None]
@@ -69,4 +71,4 @@ def _reach(installations: Collection[InstallationId | None], audience: Audience)
         if record.stands and record.confirmed
         if shows(link.source, link) or shows(link.target, link)
     )
-    return Reach(audience, links, shows)
+    return Reach(audience, links, shows, lambda item: there(item.repo) is not None)

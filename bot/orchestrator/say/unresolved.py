@@ -1,6 +1,6 @@
 """The dependencies that an item's texts state and that lead to no link. Pure.
 
-The texts are parsed again here, so that a dependency lost before linking cannot let a pull request merge too early.
+A pull request's texts are parsed again here, so that a dependency lost before linking cannot let it merge too early.
 """
 
 import re
@@ -84,6 +84,16 @@ def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
             yield from _in_text(
                 without_notes(source) if by_bot else source, origin, grammar, audience
             )
+
+
+def find_inherited(pull: IssueId, audience: Audience) -> Iterator[Unresolved]:
+    """Yield the unresolved references that hold ``pull`` from the texts of other items, such as an issue it closes."""
+    for reference in audience.work.unresolved_to_merge(pull):
+        if reference.origin.item != pull:
+            span = reference.words
+            source = audience.words(span.text) or ""
+            line = source.count("\n", 0, span.start) + 1
+            yield Unresolved(reference.origin, line, source[span.start : span.end], Cause.UNKNOWN)
 
 
 def _in_text(

@@ -20,6 +20,7 @@ from bot.record.inbound import (
     CommentSnapshot,
     CommentWritten,
     ItemChange,
+    ItemSnapshot,
     ItemWritten,
     SweepDue,
 )
@@ -33,6 +34,7 @@ from bot.state.kept import own_comment
 from bot.state.model import State
 from bot.text.mentions import most_mentions
 from bot.text.outline import most_boxes
+from bot.text.sentences.lookalikes import may_refer
 from bot.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 
 TEXTS = 100
@@ -106,7 +108,7 @@ class Entries:
                     await work.say(Piece(name, SweepDue((item,))))
             elif known is None:
                 mentions = most_mentions(found.body)
-                if mentions or self._holds(item, found.body):
+                if mentions or self.states_unknown_blocker(found.body, state.items[item]):
                     texts = work.texts(Place(work.repo, found.number, found.id))
                     text = texts.lay_aside(found.body)
                     listed = ListedText(origin, text, found.author, found.updated_at)
@@ -222,13 +224,17 @@ class Entries:
         )
         await work.say(Piece(name, written, texts.all))
 
-    def _holds(self, item: IssueId, comment: str) -> bool:
-        """Whether a comment that names no item still states a dependency, which may block a merge."""
+    def states_unknown_blocker(self, text: str, item: ItemRead | ItemSnapshot) -> bool:
+        """Whether a ``text`` of an open ``item`` that mentions nothing still blocks it, or its merge."""
         state = self.work.state
-        if not state.items[item].is_open_pull or state.app is None or self.work.scans:
+        if item.state is not ItemState.OPEN or state.app is None:
             return False
         grammar = grammar_of(state, state.app, self.work.home.snapshot)
-        return reading_of(comment, grammar, plan=False, description=False).unread
+        has_check = item.kind is ItemKind.PULL_REQUEST and not self.work.scans
+        if not has_check and not may_refer(text, grammar):
+            return False
+        reading = reading_of(text, grammar, plan=False)
+        return reading.unread if has_check else bool(reading.unknown_blockers)
 
     def _is_news(self, found: ItemRead) -> bool:
         item = IssueId(self.work.repo, found.number)

@@ -104,7 +104,13 @@ class Importer:
 
     async def _items(self, page: Sequence[ItemRead], step: ImportStep) -> None:
         work, known, changed = self.work, self.work.state.items, self.work.changed
-        naming = [one for one in page if one.body and _may_say_more(one, one.body)]
+        naming = [
+            item
+            for item in page
+            if item.body
+            if _may_say_more(item, item.body)
+            or self.entries.states_unknown_blocker(item.body, item)
+        ]
         if changed is None:
             bodies = tuple(one.number for one in naming)
             relatives = tuple(one.relatives for one in page if one.relatives.related)

@@ -43,7 +43,7 @@ def progress(item: IssueId, audience: Audience) -> Progress:
     blockers = tuple(one.item for one in audience.work.blockers(item))
     if not audience.open(item):
         status = Status.CLOSED
-    elif blockers:
+    elif audience.work.is_blocked(item):
         status = Status.BLOCKED
     else:
         status = Status.DONE if plan.can_be_closed(item, audience.work) else Status.OPEN

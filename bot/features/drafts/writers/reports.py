@@ -227,8 +227,8 @@ class Summary(Report):
         self._lists = {
             "finished": [*own.finished],
             "not-planned": [*own.dropped],
-            "blocked": [one for one in own.left if audience.work.blockers(one)],
-            "open": [one for one in own.left if not audience.work.blockers(one)],
+            "blocked": [one for one in own.left if audience.work.is_blocked(one)],
+            "open": [one for one in own.left if not audience.work.is_blocked(one)],
         }
 
     def subjects(self) -> Iterator[IssueId]:

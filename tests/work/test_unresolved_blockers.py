@@ -1,0 +1,164 @@
+"""A reference to a blocker that leads to no visible item keeps work from being ready, wherever ecos answers."""
+
+import pytest
+
+from bot.features.claims.tools import arguments as tools
+from bot.lab.sandbox import acts
+from bot.work.reasons import Status
+from bot.work.status import for_readers
+from tests.features.claims.harness import AgentHarness
+from tests.messaging.heard import as_user, heard
+from tests.replica.harness import ECOSYSTEM, seeded_store
+from tests.work.gate import Gate
+
+PLAN = "WAZAA#29"
+CHORE = "WAZAA#31"
+
+
+def read_status(harness: AgentHarness, where: str) -> Status:
+    harness.settle()
+    item = harness.id(where)
+    return for_readers(harness.state, item.repo).status(item)
+
+
+@pytest.mark.parametrize(
+    ("text", "status"),
+    [
+        ("Depends-On: FLUENSE#20", Status.BLOCKED),
+        ("Bloqué par #9000", Status.BLOCKED),
+        ("## Blocked by\n\n- [ ] FLUENSE#20", Status.BLOCKED),
+        ("Blocked by far/secret#1", Status.BLOCKED),
+        ("Blocked by https://gitlab.example.org/a/b/-/issues/12", Status.BLOCKED),
+        ("Depends on FLUENCE#20 and #9000", Status.BLOCKED),
+        ("- [ ] Write it\n\nDepends on FLUENSE#20", Status.BLOCKED),
+        ("- [ ] Write it\n  Depends on FLUENSE#20", Status.BLOCKED),
+        ("Depends on FLUENCE#20 or #9000", Status.READY),
+        ("Depends on typo#1 or FLUENCE#20", Status.READY),
+        ("Depends on FLUENCE#20 and gerivdb/FLUENCE#20", Status.READY),
+        ("Depends on #31", Status.READY),
+        ("Blocked by: legal", Status.READY),
+        ("Blocked by: #", Status.READY),
+        ("Blocks: typo#1", Status.READY),
+        ("## Tasks\n\n- [ ] DevTools#162 (depends on typo#1)", Status.IN_PROGRESS),
+    ],
+)
+def test_an_issue_is_blocked_only_by_a_reference_that_it_needs(text: str, status: Status) -> None:
+    gate = Gate()
+    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    gate.rewrite("anna", CHORE, text)
+
+    assert read_status(gate, CHORE) is status
+
+
+def test_a_typo_blocks_the_parts_and_their_pull_requests_until_it_is_corrected() -> None:
+    gate = Gate(notify_when_free=True)
+    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
+    part = gate.open("anna", "WAZAA", "A part", "Part of #31")
+    reviewed = gate.open("anna", "WAZAA", "Another part", "Part of #31")
+    gate.rewrite("anna", CHORE, "Part of #29")
+    pull = gate.pull(f"Closes {reviewed}")
+    assert part in gate.ready()
+
+    comment = gate.say("tom", CHORE, "Depends on FLUENSE#20")
+    gate.settle()
+    gate.says("anna", part, "/ecos status")
+    assert "`FLUENSE#20`" in gate.said(part)[-1]
+    assert part not in gate.ready()
+    assert "cannot find" in str(gate.call("ada", tools.Claim(part)))
+    assert gate.labels(CHORE) == gate.labels(part) == ["blocked"]
+    assert "3 waiting" in gate.shown(PLAN)[0]
+    assert not gate.passes(pull)
+    assert "Did you mean `FLUENCE#20`?" in gate.summary(pull)
+
+    gate.edit("tom", comment, "Depends on FLUENCE#20")
+    gate.settle()
+    assert part in gate.ready()
+    assert gate.labels(part) == []
+    assert gate.passes(pull)
+    assert "Nothing blocks" in gate.said(part)[-1]
+
+
+def test_an_issue_is_not_announced_as_free_while_a_reference_is_unresolved() -> None:
+    gate = Gate(notify_when_free=True)
+    gate.says("anna", CHORE, "Depends on FLUENCE#20 and #9000")
+    gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
+
+    assert not gate.said(CHORE)
+    assert not heard(gate, query="type=free")
+
+
+def test_a_blocker_that_is_filed_later_takes_the_place_of_its_reference() -> None:
+    gate = Gate()
+    gate.says("anna", CHORE, "Depends on #32")
+    assert gate.labels(CHORE) == ["blocked"]
+    blocker = gate.open("anna", "WAZAA", "The blocker")
+    gate.does(acts.CloseIssue, "anna", blocker)
+
+    assert read_status(gate, CHORE) is Status.READY
+    assert gate.labels(CHORE) == []
+
+
+def test_a_reference_by_a_writer_without_triage_rights_blocks_nothing() -> None:
+    gate = Gate()
+    gate.says("rita", CHORE, "Depends on #9000")
+
+    assert read_status(gate, CHORE) is Status.READY
+
+
+def test_an_import_finds_a_blocker_in_a_text_without_mentions() -> None:
+    issue = "        - {number: 28, by: anna, title: Old, body: Blocked by ABC-123}\n"
+    story = ECOSYSTEM.replace("      issues:\n", f"      issues:\n{issue}", 1)
+
+    assert read_status(AgentHarness(store=seeded_store(story)), "WAZAA#28") is Status.BLOCKED
+
+
+def test_a_waiver_covers_an_inherited_reference_until_its_text_changes() -> None:
+    gate = Gate()
+    gate.rewrite("anna", CHORE, "Depends on #9000")
+    pull = gate.pull("Closes #31")
+    gate.says("anna", pull, "/ecos waive")
+    assert gate.passes(pull)
+
+    gate.rewrite("anna", CHORE, "Depends on #9001")
+    gate.settle()
+    assert not gate.passes(pull)
+
+
+def test_a_hidden_blocker_that_is_done_looks_like_a_missing_one() -> None:
+    def observe(blocker: str) -> tuple[str, bool]:
+        gate = Gate()
+        issue = gate.open("anna", "WAZAA", "Work", f"Part of #29\n\nDepends on {blocker}")
+        gate.settle()
+        gate.does(acts.CloseIssue, "anna", "Vault#7")
+        gate.says("anna", issue, "/ecos status")
+        shown = (gate.said(issue), gate.labels(issue), gate.shown(PLAN))
+        is_free_for_owner = bool(heard(gate, as_user(gate, "anna"), "type=free"))
+        gate.rewrite("anna", issue, "Part of #29")
+        events = heard(gate, as_user(gate, "stranger"))
+        assert f"ready {issue}" in events
+        return str((shown, events)).replace(blocker, ""), is_free_for_owner
+
+    hidden, is_free_for_owner = observe("gerivdb/Vault#7")
+
+    assert is_free_for_owner
+    assert observe("gerivdb/Waste#7") == (hidden, False)
+
+
+@pytest.mark.parametrize("blocker", ["FLUENCE#20", "#9000"])
+def test_the_parts_of_a_duplicate_wait_for_the_blockers_of_its_original(blocker: str) -> None:
+    gate = Gate()
+    duplicate = gate.open("anna", "WAZAA", "Again", "Duplicate of #31")
+    part = gate.open("anna", "WAZAA", "A part", f"Part of {duplicate}")
+    gate.does(acts.CloseIssue, "anna", duplicate, False)
+    assert part in gate.ready()
+
+    gate.rewrite("anna", CHORE, f"Depends on {blocker}")
+    gate.settle()
+    assert part not in gate.ready()
+    assert "waits for" in str(gate.call("ada", tools.Claim(part)))
+    assert gate.labels(part) == ["blocked"]
+
+    gate.rewrite("anna", CHORE, f"Depends on {part}")
+    gate.settle()
+    assert part in gate.ready()
+    assert gate.labels(part) == []
