@@ -84,7 +84,12 @@ class Plan:
         return {
             "item": self.viewer.item(item),
             "status": "not planned" if ending(item, state) is Why.NOT_PLANNED else status,
-            **as_data(self.audience.work.standing(item), self.audience.short, "work_status"),
+            **as_data(
+                self.audience.work.standing(item),
+                self.audience.short,
+                "work_status",
+                self.audience.words,
+            ),
             "indirect": self.audience.open(item) and item not in self.contained,
             "stage": held.stage.value.replace("-", " ") if held else None,
             "by": held.by if held else None,

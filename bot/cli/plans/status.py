@@ -157,7 +157,11 @@ def _row(found: Opened, item: IssueId) -> ItemStatus:
 def _item_document(found: Opened, item: IssueId) -> Any:
     row, audience = _row(found, item), found.audience()
     done = progress(item, audience.work)
-    work = as_data(audience.work.standing(item), audience.short) if row.seen else {}
+    work = (
+        as_data(audience.work.standing(item), audience.short, words=audience.words)
+        if row.seen
+        else {}
+    )
     counts = {"progress": {"done": done.done, "total": done.total, "dropped": done.dropped}}
     return _with_words(plain(row), found) | {"status": None, "reasons": []} | work | counts
 

@@ -114,7 +114,9 @@ class Report:
             "title": self._audience.words(known.title),
             "trusted": trusted(known.author, item.repo, self._state),
             "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
-        } | as_data(self._audience.work.standing(item), self._audience.short)
+        } | as_data(
+            self._audience.work.standing(item), self._audience.short, words=self._audience.words
+        )
 
     def _link(self, link: Link) -> Data:
         return {

@@ -116,8 +116,10 @@ class Contents:
         for reason in self.work.standing(item).reasons:
             if (
                 STATUS_OF[reason.why] in (Status.ON_HOLD, Status.DROPPED)
-                or reason.why in (Why.WAITS_FOR_DROPPED, Why.SIDE_BRANCH, Why.UPSTREAM)
+                or reason.why
+                in (Why.WAITS_FOR_DROPPED, Why.UNRESOLVED, Why.SIDE_BRANCH, Why.UPSTREAM)
                 or (reason.taken and reason.taken.stage in (Stage.STUCK, Stage.MERGED))
             ):
-                return str(reason_words(reason, self.plan.audience.short, self.plan.language))
+                audience = self.plan.audience
+                return str(reason_words(reason, audience.short, self.plan.language, audience.words))
         return ""
