@@ -204,6 +204,8 @@ class Ledger:
     def _waits(self, item: int, readers: int) -> bool:
         """For itself or a parent. Nothing waits for its whole, and no part for what belongs to the parent that does."""
         wholes = self.reached(item, (PART,), readers)
+        if any(self._names_hidden_blocker(holder, readers) for holder in (item, *wholes)):
+            return True
         if item == PULL and (PULL, 0) not in dict(self.proofs((PULL, PART, 0))):
             wholes = (
                 set()
@@ -214,6 +216,16 @@ class Ledger:
             for one in (item, *wholes)
             for other in self.reached(one, (DEPENDS,), readers, steps=1)
             if one == item or other not in self.reached(one, (PART,), readers)
+        )
+
+    def _names_hidden_blocker(self, item: int, readers: int) -> bool:
+        """Whether somebody with rights wrote at ``item`` that it waits for what ``readers`` cannot see."""
+        return any(
+            not self.setting.may_be_named(ITEMS[claim[1]][0], readers)
+            for origin, said in self.texts.items()
+            if origin[0] == item and said.weight
+            for claim in said.claims
+            if link_of(item, claim)[:2] == (item, DEPENDS)
         )
 
     def reached(

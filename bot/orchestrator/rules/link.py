@@ -8,6 +8,7 @@ from operator import attrgetter, itemgetter
 
 from bot.frozen import replace
 from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.blockers import note_blockers
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.entries import note_entries
 from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_of, spoken_in
@@ -15,7 +16,6 @@ from bot.orchestrator.inputs.moved_description import pass_on_confirmations
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.inputs.texts_to_reread import REVEALED
-from bot.orchestrator.rules.blockers import note_blockers
 from bot.orchestrator.say.audience import other_end
 from bot.record.fact import GONE, EvidenceStated, Fact
 from bot.record.inbound import (

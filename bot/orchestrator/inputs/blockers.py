@@ -5,7 +5,6 @@ from operator import attrgetter
 
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import ReadText
-from bot.orchestrator.say.audience import other_end
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Evidence, StatedBlocker
 from bot.record.text import Span
@@ -26,7 +25,11 @@ def note_blockers(
         return ()
     ends = {piece.words.end for piece in evidence}
     # Two names for one item share their evidence.
-    end_by_item = {other_end(piece.link, item): piece.words.end for piece in evidence}
+    end_by_item = {
+        named: piece.words.end
+        for piece in evidence
+        for named in (piece.link.source, piece.link.target)
+    }
     blockers = []
     for unknown in heard.reading.unknown_blockers:
         # A text that is read again keeps the evidence of a name that is hidden by now.
