@@ -87,5 +87,7 @@ class Outline:
     aside: list[Mention] = field(default_factory=list)
     numbers: list[Mention] = field(default_factory=list)
     fenced: list[Mention] = field(default_factory=list)
+    phase_lines: list[range] = field(default_factory=list)
+    """The offsets of the lines which make a whole phase wait for something that only looks like an item."""
     criteria: list[Entry] = field(default_factory=list)
     order: list[Ordering] = field(default_factory=list)

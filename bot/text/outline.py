@@ -222,7 +222,10 @@ class _Reader:
         if last is None or last.kind is not EntryKind.HEADING or self._topic() is not Topic.WORK:
             return False
         numbered = any(map(str.isdecimal, self.source[last.start : last.end]))
-        return numbered and is_statement(line, self.source, self.grammar)
+        return numbered and (
+            is_statement(line, self.source, self.grammar)
+            or Role.REQUIRED in find_unknown_roles(line, self.source, self.grammar)
+        )
 
     def _heading(self, line: Line, named: list[Named], level: int) -> None:
         while self.headings and self.headings[-1][0] >= level:
@@ -327,6 +330,8 @@ class _Reader:
         """Add the alternatives and the unknown dependencies that ``line`` states to the entry at ``place``."""
         alternatives = [*find_alternatives(line, self.source, self.grammar)]
         is_unknown = Role.REQUIRED in find_unknown_roles(line, self.source, self.grammar)
+        if is_unknown and self.entries[place].kind is EntryKind.HEADING:
+            self.found.phase_lines.append(range(*whole_row(self.source, line.start)))
         if alternatives or is_unknown:
             entry = self.entries[place]
             self.entries[place] = replace(

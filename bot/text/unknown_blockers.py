@@ -25,8 +25,10 @@ def find_unknown_blockers(
 
 
 def _is_in_entry(offset: int, source: str, outline: Outline) -> bool:
-    """Whether ``offset`` is in an entry of work, or indented below one. Then only that entry waits."""
+    """Whether ``offset`` is in an entry of work, indented below one, or heads a phase. Then only these entries wait."""
     position = bisect_right(outline.entries, offset, key=attrgetter("start"))
+    if any(offset in line for line in outline.phase_lines):
+        return any(later.stands and later.requires_unknown for later in outline.entries[position:])
     if not position:
         return False
     entry = outline.entries[position - 1]

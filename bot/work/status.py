@@ -23,9 +23,7 @@ from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import ending, is_dropped
 from bot.work.graph import reached
 from bot.work.reasons import STATUS_OF, Reason, Standing, Status, Why
-from bot.work.references import (
-    explain_references,
-)
+from bot.work.references import BlockerReference, explain_references
 
 OUTSIDER_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""

@@ -4,11 +4,14 @@ import pytest
 
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
+from bot.orchestrator.decide import decision_worker
+from bot.orchestrator.rules import link
+from bot.vocabulary import HOUR
 from bot.work.reasons import Status
 from bot.work.status import for_readers
 from tests.features.claims.harness import AgentHarness
 from tests.messaging.heard import as_user, heard
-from tests.replica.harness import ECOSYSTEM, seeded_store
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, place, seeded_store
 from tests.work.gate import Gate
 
 PLAN = "WAZAA#29"
@@ -62,7 +65,7 @@ def test_a_typo_blocks_the_parts_and_their_pull_requests_until_it_is_corrected()
     comment = gate.say("tom", CHORE, "Depends on FLUENSE#20")
     gate.settle()
     gate.says("anna", part, "/ecos status")
-    assert "`FLUENSE#20`" in gate.said(part)[-1]
+    assert "line 1 of a comment by `tom`" in gate.said(part)[-1]
     assert part not in gate.ready()
     assert "cannot find" in str(gate.call("ada", tools.Claim(part)))
     assert gate.labels(CHORE) == gate.labels(part) == ["blocked"]
@@ -162,3 +165,52 @@ def test_the_parts_of_a_duplicate_wait_for_the_blockers_of_its_original(blocker:
     gate.settle()
     assert part in gate.ready()
     assert gate.labels(part) == []
+
+
+def test_status_quotes_the_reference_in_a_private_thread() -> None:
+    gate = Gate()
+    gate.says("anna", "Vault#7", "Depends on FLUENSE#20\n\n/ecos status")
+
+    assert "waits for `FLUENSE#20`" in gate.said("Vault#7")[-1]
+
+
+@pytest.mark.parametrize("blocker", ["#9000", "typo#1"])
+@pytest.mark.parametrize(
+    "entry",
+    [
+        "- [ ] #31 (requires {})",
+        "- [ ] #31\n  - Depends on {}",
+        "\n## Phase 2\n\nDepends on {}\n\n- [ ] #31",
+        "\n| Issue | Blocked by |\n|---|---|\n| #31 | {} |",
+    ],
+)
+def test_an_unresolved_requirement_of_an_entry_blocks_only_its_item(
+    entry: str, blocker: str
+) -> None:
+    gate = Gate()
+    gate.rewrite("anna", PLAN, f"## Phase 1\n\n- [ ] FLUENCE#20\n{entry.format(blocker)}")
+
+    assert read_status(gate, CHORE) is Status.BLOCKED
+    assert read_status(gate, "FLUENCE#20") is Status.READY
+    assert not gate.passes(gate.pull("Closes #31"))
+
+
+def test_an_upgrade_labels_only_the_issue_with_an_unresolved_blocker(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    with monkeypatch.context() as earlier:
+        earlier.setattr(decision_worker, "RULES_VERSION", 8)
+        earlier.setattr(link, "note_blockers", lambda *_: ())
+        harness = ReplicaHarness()
+        harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
+        harness.say("anna", CHORE, "Depends on FLUENSE#20")
+        harness.say("anna", "DevTools#162", "Depends on FLUENCE#20")
+        harness.flow()
+        harness.wait(HOUR)
+    before = len([*harness.deeds()])
+
+    harness.die()
+    harness.flow()
+    harness.wait(HOUR)
+
+    assert [(deed.kind, deed.number) for deed in harness.deeds()][before:] == [("label-added", 31)]

@@ -18,7 +18,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.log_text import known_login
 from bot.orchestrator.say.name_suggestion import nearest
-from bot.orchestrator.say.unresolved import Cause, unresolved
+from bot.orchestrator.say.unresolved import Cause, locate_reference, unresolved
 from bot.orchestrator.say.wording import (
     TEXTS,
     cut,
@@ -50,8 +50,10 @@ from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, Language, Relation
+from bot.vocabulary import IssueId, Language, Relation, Visibility
 from bot.work.plan import progress
+from bot.work.reasons import Why
+from bot.work.references import BlockerReference
 from bot.work.texts import reasons_words, status_words
 
 BODY_LIMIT = 60_000
@@ -191,9 +193,16 @@ def _standing(item: IssueId, audience: Audience) -> Markdown:
     standing, language = audience.work.standing(item), audience.language
     found = progress(item, audience.work)
     counted = found.items or item in audience.work.masters
+    reasons = standing.reasons
+    if audience.where is not None and audience.where.visibility is Visibility.PUBLIC:
+        # The words may name a private repository, and a reply would outlast their correction.
+        reasons = tuple(
+            replace(reason, quotes=()) if reason.why is Why.UNRESOLVED else reason
+            for reason in reasons
+        )
     return TEXTS[language].standing(
         status=status_words(standing.status, language),
-        reasons=reasons_words(standing.reasons, audience.name, language, audience.words),
+        reasons=reasons_words(reasons, audience.name, language, audience.words),
         done=found.done,
         total=found.total if counted else 0,
     )
@@ -209,14 +218,24 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
 
 
 def _unfound(item: IssueId, audience: Audience) -> str:
-    """The notice about stated dependencies of ``item`` that its own readers cannot find, if its status has none."""
-    if audience.work.unresolved(item):
-        return ""
+    """The notice about stated dependencies of ``item`` that its own readers cannot find."""
+    if references := audience.work.unresolved(item):
+        places = dict.fromkeys(_describe_place(found, audience) for found in references[:PARTLY])
+        return TEXTS[audience.language].check_references(places=Markdown(", ").join(places))
     home = audience.state.repositories[item.repo].snapshot
     found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
     named = (one for one in found if one.words and one.cause is not Cause.LATE)
     count = sum(not one.inverse for one in named)
     return TEXTS[audience.language].unfound(count=count) if count else ""
+
+
+def _describe_place(reference: BlockerReference, audience: Audience) -> Markdown:
+    origin = reference.origin
+    return TEXTS[audience.language].reference_place(
+        name=audience.name(origin.item),
+        line=locate_reference(reference, audience).line,
+        login=audience.state.statements[origin].provenance.login if origin.comment else "",
+    )
 
 
 def _guesses(item: IssueId, links: list[Link], audience: Audience) -> str:

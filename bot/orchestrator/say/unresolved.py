@@ -19,6 +19,7 @@ from bot.text.markdown.reader import read
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar
 from bot.vocabulary import IssueId, Permission, Relation, TextId
+from bot.work.references import BlockerReference
 
 _MAY_WAIT = re.compile(
     r"^.*?(?:d[eé]pend|block|bloqu|need|besoin|requi|n[eé]cessit|wait|attend|stack|top of|based on|after|apr[eè]s).*",
@@ -90,10 +91,15 @@ def find_inherited(pull: IssueId, audience: Audience) -> Iterator[Unresolved]:
     """Yield the unresolved references that hold ``pull`` from the texts of other items, such as an issue it closes."""
     for reference in audience.work.unresolved_to_merge(pull):
         if reference.origin.item != pull:
-            span = reference.words
-            source = audience.words(span.text) or ""
-            line = source.count("\n", 0, span.start) + 1
-            yield Unresolved(reference.origin, line, source[span.start : span.end], Cause.UNKNOWN)
+            yield locate_reference(reference, audience)
+
+
+def locate_reference(reference: BlockerReference, audience: Audience) -> Unresolved:
+    """Look up the words of ``reference`` and their line."""
+    span = reference.words
+    source = audience.words(span.text) or ""
+    line = source.count("\n", 0, span.start) + 1
+    return Unresolved(reference.origin, line, source[span.start : span.end], Cause.UNKNOWN)
 
 
 def _in_text(

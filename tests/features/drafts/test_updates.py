@@ -92,7 +92,7 @@ def test_a_burst_becomes_one_section_and_nothing_comes_back() -> None:
 def test_nothing_is_proposed_if_nothing_changed_for_the_readers() -> None:
     harness = linked(f"{PLAN}\nUses: Vault#7")
     work(harness, "Still to do")
-    say(harness, "Depends on Vault#7", THERE)
+    say(harness, f"Needed-By: {THERE}", "Vault#7")
     rest(close(harness, "Vault#7"))
     rest(close(harness, work(harness, "Load testing of agents", repo="Vault")))
     rest(close(harness, work(harness, "A new logo")))
