@@ -5,6 +5,7 @@ import pytest
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
 from bot.orchestrator.sync.earlier_entries import SINCE
+from bot.text import outline
 from bot.vocabulary import HOUR
 from tests.replica.harness import ReplicaHarness
 
@@ -32,3 +33,23 @@ def test_only_what_differs_is_written_and_nothing_is_copied_to_github(
     written = sorted((one.kind, one.number) for one in [*harness.deeds()][before:])
     assert written == [("comment-edited", 29), ("label-added", 20)]
     assert "1 of 3 done · 1 waiting · 1 ready" in harness.shown("WAZAA#29")[0]
+
+
+def test_dependency_that_an_earlier_version_copied_to_github_stays(monkeypatch):
+    with monkeypatch.context() as earlier:
+        earlier.setattr(decision_worker, "RULES_VERSION", SINCE - 1)
+        earlier.setattr(outline, "read_order", lambda *_: [])
+        harness = ReplicaHarness()
+        text = "- [ ] #31\n- [ ] FLUENCE#20\n\n## Dependencies\n- #31 → FLUENCE#20"
+        harness.rewrite("anna", "WAZAA#29", text)
+        harness.flow()
+        harness.wait(HOUR)
+    before = [*harness.deeds()]
+    assert any(record.native.ours for record in harness.state.links.values())
+
+    harness.die()
+    harness.flow()
+    harness.wait(HOUR)
+
+    written = sorted((deed.kind, deed.number) for deed in [*harness.deeds()][len(before) :])
+    assert written == [("comment-edited", 29), ("label-added", 20)]

@@ -81,7 +81,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
             if isinstance(inbound, TextDue) and before is not None:
                 # its links count with the author's earlier right, if that was higher
                 right = max(right, before.provenance.right, key=attrgetter("value"))
-                earlier = _still_meant(before.evidence, heard)
+                earlier = _still_meant(before.evidence, heard, situation.known)
                 earlier = _drop_bare_numbers(inbound, earlier, evidence)
                 evidence = _added(earlier, evidence, origin, situation.known)
             provenance = Provenance(heard.incoming.by.id, heard.incoming.by.login, right)
@@ -116,13 +116,22 @@ def _mentions(found: Iterable[Evidence], origin: Origin, known: State) -> Iterat
             yield Evidence(Link(origin.item, Relation.RELATES, other), one.words)
 
 
-def _still_meant(before: tuple[Evidence, ...], heard: ReadText) -> tuple[Evidence, ...]:
-    """``before`` without an entry's "depends on" and "closes" links, which earlier versions gave to the plan."""
+def _still_meant(
+    before: tuple[Evidence, ...], heard: ReadText, known: State
+) -> tuple[Evidence, ...]:
+    """``before`` without an entry's "depends on" and "closes" links, which earlier versions gave to the plan.
+
+    A link that ecos copied to GitHub stays: only an edit may remove it there.
+    """
     outline = heard.reading.outline
     ends = {one.end for one in (*outline.aside, *outline.numbers)} if outline else ()
     wrong = (Relation.DEPENDS_ON, Relation.CLOSES)
     return tuple(
-        one for one in before if one.words.end not in ends or one.link.relation not in wrong
+        evidence
+        for evidence in before
+        if evidence.words.end not in ends
+        or evidence.link.relation not in wrong
+        or known.links[evidence.link].native.ours
     )
 
 
