@@ -127,6 +127,9 @@ def forecast(
     if dropped := [item for item in required if work.end(item) is Status.DROPPED]:
         name = {"item": audience.short(min(dropped))}
         return Forecast(say(_DROPPED) % name, obstacle=say(message("waits for dropped work")))
+    if stuck := [item for item in (master, *waits) if work.unresolved(item)]:
+        name = {"item": audience.short(min(stuck))}
+        return Forecast(say(_UNRESOLVED) % name, obstacle=say(message("waits for an unknown item")))
     if not left and not unticked:
         return Forecast(say(message("No work is open.")))
     if assess_activity(master, work).liveness is Liveness.DORMANT:
@@ -270,6 +273,7 @@ _DEEPER = message(
     "Unlike the progress bar, this counts sub-items: %(open)s open, %(closed)s closed."
 )
 _DROPPED = message("No date: this plan waits for %(item)s, which was dropped.")
+_UNRESOLVED = message("No date: %(item)s waits for something that ecos cannot find or show here.")
 _DORMANT = message(
     "No date: this plan is dormant. Nothing was finished, started or added in %(idle)s weeks."
 )

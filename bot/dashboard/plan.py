@@ -127,7 +127,7 @@ class Plan:
         """Of open pull requests that are work, or close some; first those that wait."""
         state = self.audience.state
         work, model = self.contained.keys() & self.rollup.open, self.audience.work
-        work.update([pull for one in work for pull in model.near(one).closed_by])
+        work.update([pull for one in work for pull in model.near(one).solved_by])
         pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
 
         def waits(pull: IssueId) -> bool:

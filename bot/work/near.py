@@ -34,3 +34,8 @@ class Near(NamedTuple):
     named: Ends = NONE
     named_by: Ends = NONE
     unconfirmed: Sequence[Link] = ()
+
+    @property
+    def solved_by(self) -> Ends:
+        """The items that close this one, and the pull requests that implement it."""
+        return {**self.implemented_by, **self.closed_by} if self.implemented_by else self.closed_by

@@ -14,6 +14,8 @@ def test_order_keeps_later_issue_from_agents_until_the_earlier_is_done():
     assert "`Order: #32 → #33 → #34`" in harness.explain(SELL)
     assert "by the order in" in harness.call("ada", tools.Claim(SELL))["message"]
     assert harness.labels(SELL) == ["blocked"]
+    harness.says("anna", SELL, "/ecos why")
+    assert "`Order: #32 → #33 → #34`" in harness.said(SELL)[-1]
 
     harness.close(STORE)
     assert harness.ready(plan=PLAN) == [SELL]

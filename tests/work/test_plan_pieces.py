@@ -2,8 +2,10 @@
 
 import pytest
 
+from bot.dashboard.forecast import forecast
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
 from tests.work.plans import PLAN, REDEEM, SELL, STORE, PlanHarness
 
 
@@ -138,3 +140,9 @@ def test_discussions_and_lists_are_no_work():
 
     harness.says("anna", updates, "Part of #29")
     assert harness.explain(updates) == "ready"
+
+
+def test_plan_with_an_unresolved_blocker_has_no_forecast():
+    harness = PlanHarness("- [ ] #32 (requires #999)")
+    audience = Audience(harness.state, harness.history.text, "", now=harness.now)
+    assert forecast(harness.id(PLAN), audience).obstacle == "waits for an unknown item"

@@ -97,7 +97,7 @@ def needs(
 def needs_of(plan: Plan) -> Data:
     """Of the plan, all that it waits for, and the pull requests that close those."""
     planned, near = {plan.master, *plan.rollup.open}, plan.audience.work.near
-    pulls = {pull for one in planned for pull in near(one).closed_by}
+    pulls = {pull for one in planned for pull in near(one).solved_by}
     found = waiting_for_people(planned, plan.audience)
     return needs(plan.viewer, found, {*filter(plan.audience.state_of, planned | pulls)}, planned)
 

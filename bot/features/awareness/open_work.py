@@ -56,7 +56,7 @@ class OpenWork:
     def around(self, item: IssueId) -> Neighbors:
         if (known := self._around.get(item)) is None:
             model, known_items = self.model, self.state.items
-            closers = [*filter(known_items.__contains__, model.near(item).closed_by)]
+            closers = [*filter(known_items.__contains__, model.near(item).solved_by)]
             below = (one for one in (*model.work_of(item), *closers) if one in known_items)
             needed = (one.item for one in model.dependencies(item))
             known = self._around[item] = Neighbors(
@@ -119,7 +119,7 @@ class OpenWork:
         model = self.model
         needed = (*model.blockers(item), *model.dependencies(item))
         links = {one.item: one.link for one in reversed(needed)}
-        below = {**model.near(item).closed_by, **model.work_of(item)}
+        below = {**model.near(item).solved_by, **model.work_of(item)}
         same = (below[one] for one in model.stood_for(awaited) if one in below)
         return links.get(awaited) or next(same)
 

@@ -206,6 +206,8 @@ def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
             lines += (taken_words(one.taken, audience.language), *map(audience.name, one.items))
         elif one.why is Why.OPEN_PULL:
             lines.append(status_words(Status.IN_REVIEW, audience.language))
+        elif one.why is Why.ORDER and one.plan:
+            lines.append(say.by_order(plan=audience.name(one.plan)))
         elif one.why not in (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.OPEN_PARTS):
             lines.append(reason_words(one, audience.name, audience.language))
     return Markdown("").join(Markdown(" · ") + one for one in lines)

@@ -276,7 +276,18 @@ def _why(message: WhyShown, audience: Audience) -> str:
     name = audience.name(item)
     linked = say.why(name=name, rows=map(Markdown, rows)) if rows else say.why_not(name=name)
     more = "\n".join(line for tell in REASONS.rows for line in tell(item, audience))
-    return "\n\n".join(part for part in (linked, _partly(item, audience), more) if part)
+    return "\n\n".join(
+        part
+        for part in (linked, _explain_order(item, audience), _partly(item, audience), more)
+        if part
+    )
+
+
+def _explain_order(item: IssueId, audience: Audience) -> str:
+    """Quote the words by which a plan makes ``item`` wait. They are no link."""
+    reasons = [reason for reason in audience.work.standing(item).reasons if reason.why is Why.ORDER]
+    words = reasons_words(reasons, audience.name, audience.language, audience.words)
+    return f"{audience.name(item)} {words}." if reasons else ""
 
 
 def _partly(item: IssueId, audience: Audience) -> str:

@@ -77,7 +77,11 @@ def test_it_finds_that_a_blocker_elsewhere_is_gone(run: Shell, hub: Hub, act: ac
     assert "api#3" not in names(run.scan("octo/api")["ready"])
     hub.act(act)
 
-    assert "api#3" in names(run.scan("octo/api")["ready"])
+    (issue,) = (row for row in run.scan("octo/api")["items"] if row["item"] == "octo/api#3")
+    if isinstance(act, acts.DeleteIssue):
+        assert "cannot find" in issue["reasons"][0]
+    else:
+        assert issue["status"] == "ready"
 
 
 def test_it_finds_that_an_entry_of_a_checklist_elsewhere_is_done(run: Shell, hub: Hub) -> None:

@@ -249,7 +249,7 @@ def test_summary_and_changelog() -> None:
     say(harness, "/ecos docs --summary")
     section = approved(harness, "summary")
     assert "This issue is **blocked** (2 of 2 done). It waits for [DevTools#162]" in section
-    assert all("2 of 3 done" in one for one in (section, *harness.shown(HERE)))
+    assert all("2 of 2 done" in one for one in (section, *harness.shown(HERE)))
     say(harness, "/ecos docs --changelog --since 2025-02-30\n/ecos docs --summary --since 7d")
     assert "or a valid date as `YYYY-MM-DD`" in harness.said(HERE)[-1]
     assert "Unexpected argument: `--since`" in harness.said(HERE)[-1]
