@@ -4,6 +4,7 @@ The id is a digest of salt and text. Without the salt nobody can check a guess a
 and salt together. The salt is passed in, since this package uses no random numbers.
 """
 
+from collections.abc import Callable
 from hashlib import sha256
 
 from bot.frozen import dataclass
@@ -78,3 +79,7 @@ class Span:
     text: TextId
     start: int
     end: int
+
+
+Words = Callable[[TextId], str | None]
+"""Returns a text of the side table; ``None`` once it is erased."""

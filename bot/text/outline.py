@@ -26,8 +26,7 @@ from bot.text.markdown.lists import (
 from bot.text.markdown.reader import LENGTH_LIMIT, read
 from bot.text.markdown.tasklists import unfenced
 from bot.text.mentions import Mention, most_mentions
-from bot.text.order.arrows import ARROW
-from bot.text.order.reader import read_order
+from bot.text.order.reader import find_ordered_mentions, may_state_order, read_order
 from bot.text.plain import plain
 from bot.text.plan_table import is_tracking_table, table_rows
 from bot.text.relations import Grammar
@@ -76,7 +75,7 @@ def may_list_work(source: str) -> bool:
     if most_boxes(source):
         return True
     if most_mentions(source):
-        return bool(_LIST.search(source) or ARROW.search(source))
+        return bool(_LIST.search(source) or may_state_order(source))
     return bool(_LIST.search(source)) and headings.may_introduce_goals(source[:LENGTH_LIMIT])
 
 
@@ -102,15 +101,7 @@ def read_outline(document: Document, grammar: Grammar) -> Outline:
     found.criteria = [entry for entry in found.entries if entry.criterion]
     found.entries = [entry for entry in found.entries if entry.is_work]
     found.order = read_order(reader.document, grammar, found)
-    # "#2 → #3" under "Dependencies" says nothing about the plan itself.
-    own = {mention for entry in found.entries for mention in entry.stands}
-    ordering_lines = {ordering.start for ordering in found.order} - {
-        entry.start for entry in found.entries
-    }
-    for line in reader.document.lines if own and ordering_lines else ():
-        if line.start in ordering_lines:
-            named = roles(line, reader.source, grammar)
-            found.aside += (mention for mention, _ in named if mention in own)
+    found.aside += find_ordered_mentions(reader.document, grammar, found)
     return found
 
 
@@ -201,7 +192,7 @@ class _Reader:
             self._more(self.open[-1][1], line, named, nested=marker is not None)
         elif marker:
             self._leave(_LABEL + line.depth)
-            if marker["box"] and self._topic() is Topic.CRITERIA and not self._is_fenced(line):
+            if marker["box"] and self._is_criterion(line, named):
                 self._add_criterion(line, named, marker["box"])
             else:
                 self._listed(line, named, marker["box"], boxed=boxed)
@@ -245,13 +236,23 @@ class _Reader:
         only_cites = bool(named) and not _standing(named, prose=False)
         return only_cites or self.entries[self.open[-1][1]].ticked is not None
 
+    def _is_criterion(self, line: Line, named: list[Named]) -> bool:
+        """Whether a box is a criterion. One that lists an issue is work, also under "Validation"."""
+        if self._topic() is not Topic.CRITERIA or self._is_fenced(line):
+            return False
+        if not named or named[0][1] is not Role.FIRST or self._has_number(line):
+            return True
+        return self.source[named[0][0].end : line.end].lstrip()[:1].islower()  # "#3 is closed"
+
+    def _has_number(self, criterion: Line) -> bool:
+        """Some tools number their criteria as #1, #2."""
+        numbers = ("#1 ", f"#{self.criterion_number + 1} ")
+        return self.source.startswith(numbers, criterion.start, criterion.end)
+
     def _add_criterion(self, line: Line, named: list[Named], box: str) -> None:
-        first = named[0][0] if named else None
-        # Some tools number their criteria as #1, #2.
-        is_number = first and line.text.startswith(f"#{first.number} ") and not line.anchors
-        if first and is_number and first.number in (1, self.criterion_number + 1):
-            self.criterion_number = first.number
-            self.found.numbers.append(first)
+        if named and self._has_number(line):
+            self.criterion_number = named[0][0].number
+            self.found.numbers.append(named[0][0])
             named = named[1:]
         if not is_statement(line, self.source, self.grammar):
             self.found.aside += (mention for mention, _ in named)

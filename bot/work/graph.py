@@ -142,15 +142,19 @@ class Graph:
         """The items that the order of a plan puts right before ``item``."""
         found: dict[IssueId, Precedence] = {}
         for plan in sorted(self.parents(item), reverse=True):
-            found.update(self._sequence(plan).predecessors.get(item, {}))
+            sequence = self.sequence(plan)
+            if earlier := sequence.predecessors.get(item):
+                # What is stated to wait for ``item`` cannot come before it, nor can what follows that.
+                waiting = sequence.find_later(self.needed_by(item))
+                found.update((part, earlier[part]) for part in earlier if part not in waiting)
         return found
 
     def successors(self, item: IssueId) -> Iterator[IssueId]:
         """The inverse of :meth:`predecessors`."""
         for plan in self.parents(item):
-            yield from self._sequence(plan).successors.get(item, ())
+            yield from self.sequence(plan).successors.get(item, ())
 
-    def _sequence(self, plan: IssueId) -> PlanSequence:
+    def sequence(self, plan: IssueId) -> PlanSequence:
         if (known := self._sequences.get(plan)) is None:
             known = self._sequences[plan] = read_sequence(plan, self)
         return known

@@ -57,14 +57,14 @@ def is_bare_list(issue: IssueId, graph: Graph) -> bool:
 
 
 def is_finished_epic(issue: IssueId, graph: Graph, is_done: Callable[[IssueId], bool]) -> bool:
-    """Whether ``issue``, which has no open part, consists of parts and has no box of its own left.
+    """Whether ``issue``, which has no open part, consists of parts and has no box or goal of its own left.
 
     Parts that were split off an issue leave its own work to do. So it takes a list of the parts, a label such as
     ``epic``, or several parts that people filed.
     """
     state = graph.state
     listing = graph.listing(issue)
-    if any(
+    if listing.goals or any(
         entry.ticked is False and not entry.items and not entry.unresolved
         for entry in listing.entries
     ):

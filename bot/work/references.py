@@ -25,6 +25,8 @@ class BlockerReference:
     words: Span
     resolved_in: frozenset[RepoId] = frozenset()
     """It is resolved for a viewer who sees one of these: that of its item, and those of its done alternatives."""
+    by_order: bool = False
+    """Only the order of a plan says so, which holds no gate."""
 
     def is_unresolved(self, sees: Callable[[RepoId], bool]) -> bool:
         return not any(map(sees, self.resolved_in))
@@ -39,6 +41,11 @@ def read_references(
         is_seen = origin.item.repo in repos or item.repo in repos
         if not is_seen and not any(_is_public(repo, graph.state) for repo in repos):
             yield BlockerReference(item, origin, words, repos)
+    for plan in sorted(graph.parents(item)):
+        for repo, words in graph.sequence(plan).unseen.get(item, {}).items():
+            if repo is None or not (repo == item.repo or _is_public(repo, graph.state)):
+                repos = frozenset([repo] if repo else [])
+                yield BlockerReference(item, Origin(plan), words, repos, by_order=True)
 
 
 def _find_blockers(
@@ -54,11 +61,15 @@ def _find_blockers(
     for plan, entry in graph.entries_for(item):
         words = Span(ENTRIES.of(state)[plan].text, entry.start, entry.end)
         found = graph.listing(plan).mentioned
-        done = [other for group in entry.alternatives for other in group if is_done(other)]
         if entry.requires_unresolved:
-            yield Origin(plan), words, done
+            yield Origin(plan), words, []
         for required in entry.requires:
-            yield Origin(plan), words, [required, *done] if required in found else done
+            targets = [required] if required in found else []
+            # Elsewhere it could be in a hidden repository, and must look like one that does not exist.
+            if required.repo == plan.repo:
+                choices = (group for group in entry.alternatives if required in group)
+                targets += (other for group in choices for other in group if is_done(other))
+            yield Origin(plan), words, targets
 
 
 def _find_targets(

@@ -230,7 +230,9 @@ class Work(DependencyGraph):
         """The unresolved references of ``pull`` and of the issues that it closes, waived or not."""
         items = (pull, *list_issues_to_close(pull, self))
         references = dict.fromkeys(found for item in items for found in self.references(item))
-        return [found for found in references if found.is_unresolved(self.sees)]
+        return [
+            found for found in references if found.is_unresolved(self.sees) and not found.by_order
+        ]
 
     def _is_imposed(self, dependency: Dependency) -> bool:
         """Whether somebody other than the pull request's author states the dependency, outside the description."""

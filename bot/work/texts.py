@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Iterable
 
-from bot.record.text import Span
+from bot.record.text import Span, Words
 from bot.state.feature_tables.claims import MOST_LAPSES, Taken
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import IssueId, Language, TextId
+from bot.vocabulary import IssueId, Language
 from bot.work.reasons import Reason, Standing, Status
 
 TEXTS = Texts(__file__)
@@ -14,7 +14,6 @@ NAMED = 3
 """The most items that one reason names."""
 
 Name = Callable[[IssueId], Markdown]
-Words = Callable[[TextId], str | None]
 
 
 def status_words(status: Status, language: Language) -> Markdown:

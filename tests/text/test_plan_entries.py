@@ -182,3 +182,19 @@ def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
 def test_list_that_only_cites_items_is_no_sign_of_a_plan(source, is_plan):
     (entry,) = reading_of(source, grammar(), plan=True).outline.entries
     assert entry.citing is not is_plan
+
+
+def test_box_that_lists_an_issue_is_work_also_under_validation():
+    assert work("## Validation\n- [ ] #7\n- [ ] #8 Load test\n- [ ] #9 is closed") == "7 8"
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "## Dependencies\n- #7 → #8",
+        "Step 2 of the wizard crashes (#7)",
+        "## Blocked by\nThe review.\n\nRelated issues, for context only:\n- #7",
+    ],
+)
+def test_line_about_other_items_states_no_link(source):
+    assert typed(source) == []

@@ -1,5 +1,7 @@
 """What the order of a plan does to its issues."""
 
+import pytest
+
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from tests.replica.harness import place
@@ -82,3 +84,17 @@ def test_order_of_an_outsider_blocks_nothing():
 
     harness.rewrite("anna", epic, "Yes: #32 → #33")
     assert harness.explain(SELL).startswith("blocked")
+
+
+def test_order_gives_way_to_a_statement_that_would_close_a_cycle():
+    harness = PlanHarness(CHAIN)
+    harness.says("anna", STORE, "Depends-On: #34")
+    assert harness.explain(REDEEM) == "ready"
+
+
+@pytest.mark.parametrize("name", ["#999", "gerivdb/Vault#7", "gerivdb/None#7"])
+def test_issue_after_a_missing_or_hidden_entry_waits_without_a_gate(name):
+    harness = PlanHarness(f"- [ ] {name}\n- [ ] #33\n\n{name} → #33")
+    harness.close("Vault#7")
+    assert "0 of 2 done · 1 waiting · 0 ready" in harness.read_rollup()
+    assert harness.passes(harness.pull("Closes #33"))

@@ -146,3 +146,9 @@ def test_plan_with_an_unresolved_blocker_has_no_forecast():
     harness = PlanHarness("- [ ] #32 (requires #999)")
     audience = Audience(harness.state, harness.history.text, "", now=harness.now)
     assert forecast(harness.id(PLAN), audience).obstacle == "waits for an unknown item"
+
+
+def test_done_alternative_does_not_settle_another_unresolved_blocker():
+    harness = PlanHarness("- [ ] #34 (requires #32 or #33) (blocked by #999)")
+    harness.close(STORE)
+    assert harness.explain(REDEEM).startswith("blocked")

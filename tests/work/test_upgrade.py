@@ -6,6 +6,7 @@ from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
 from bot.orchestrator.sync.earlier_entries import SINCE
 from bot.text import outline
+from bot.text.headings import Topic
 from bot.vocabulary import HOUR
 from tests.replica.harness import ReplicaHarness
 
@@ -53,3 +54,22 @@ def test_dependency_that_an_earlier_version_copied_to_github_stays(monkeypatch):
 
     written = sorted((deed.kind, deed.number) for deed in [*harness.deeds()][len(before) :])
     assert written == [("comment-edited", 29), ("label-added", 20)]
+
+
+def test_dependency_of_a_former_part_on_its_plan_is_not_copied_to_github(monkeypatch):
+    with monkeypatch.context() as earlier:
+        earlier.setattr(decision_worker, "RULES_VERSION", SINCE - 1)
+        earlier.setattr(outline, "topic_of", lambda _: Topic.WORK)
+        harness = ReplicaHarness()
+        harness.rewrite("anna", "WAZAA#29", "## Scope\n- #31")
+        harness.flow()
+        harness.rewrite("anna", "WAZAA#31", "Depends-On: #29")
+        harness.flow()
+        harness.wait(HOUR)
+
+    harness.die()
+    harness.flow()
+    harness.wait(HOUR)
+
+    assert harness.labels("WAZAA#31") == ["blocked"]
+    assert "blocker-added" not in {deed.kind for deed in harness.deeds()}

@@ -1,17 +1,16 @@
 """Tells the operator which repositories cannot name each other's items, and which are named in public."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from itertools import permutations
 
 from bot.features.readers.short_names import find_short_named
 from bot.record.policy import Policy
+from bot.record.text import Words
 from bot.state.fold.away import entrust
 from bot.state.model import Repository, State
 from bot.state.visibility import is_in_group, may_know
-from bot.vocabulary import ItemState, Relation, RepoId, TextId, UserId, Visibility
-
-Words = Callable[[TextId], str | None]
+from bot.vocabulary import ItemState, Relation, RepoId, UserId, Visibility
 
 
 def list_privacy_warnings(state: State, words: Words, policy: Policy | None = None) -> list[str]:

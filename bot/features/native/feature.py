@@ -1,5 +1,6 @@
 """What this feature adds to the tables of the core."""
 
+from bot.features.native import upgrade
 from bot.features.native.due import due
 from bot.features.native.facts import FOLDS, RECEIPTS
 from bot.features.native.mirror import WRITES
@@ -9,13 +10,13 @@ from bot.features.native.undo import REVERSAL
 from bot.orchestrator.feature import Feature
 
 NATIVE = Feature(
-    folds=FOLDS,
+    folds=(*FOLDS, upgrade.FOLD),
     wordings=WORDINGS,
-    sentences=SENTENCES,
+    sentences=(*SENTENCES, upgrade.DESCRIPTION),
     reversals=(REVERSAL,),
     previews=(preview,),
     writes=WRITES,
     receipts=RECEIPTS,
-    rules=(heard,),
+    rules=(heard, upgrade.postpone_mirrors),
     last_rules=(due,),
 )

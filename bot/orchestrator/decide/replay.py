@@ -4,7 +4,7 @@ Pure, and asks GitHub nothing: what a decision knew from outside is stored with 
 read something that it must not read, or was changed without a new ``RULES_VERSION``.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from enum import StrEnum
 
@@ -16,12 +16,11 @@ from bot.record import codec
 from bot.record.entry import Committed
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Parked, Payload, Received, Unparked
+from bot.record.text import Words
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.slice import slice_of
-from bot.vocabulary import Index, TextId
-
-Words = Callable[[TextId], str | None]
+from bot.vocabulary import Index
 
 
 class Outcome(StrEnum):

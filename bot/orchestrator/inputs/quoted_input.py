@@ -3,18 +3,16 @@
 A comment's words are in the side table. A terminal line is in the log itself, in :class:`OperatorSpoke`.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 from bot.commands.command import Mistake
 from bot.record.message import MistakeNoted
-from bot.record.text import Span
+from bot.record.text import Span, Words
 from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import TextId
 
 TYPED = TextId("typed")
 """Stands for the line on the terminal that is being answered. No digest has this form."""
-
-Words = Callable[[TextId], str | None]
 
 
 def noted(mistake: Mistake, text: TextId) -> MistakeNoted:

@@ -13,12 +13,13 @@ from bot.orchestrator.inputs.entries import resolve_outline
 from bot.orchestrator.inputs.text_parsing import reading_of
 from bot.orchestrator.inputs.texts_to_reread import text_at
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.part_titles import Words, log_all_matches, match_parts
+from bot.orchestrator.sync.part_titles import log_all_matches, match_parts
 from bot.record import codec
 from bot.record.fact import EntriesRead
 from bot.record.inbound import ItemSnapshot, LookDue, SweepDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
+from bot.record.text import Words
 from bot.state.events import state_of
 from bot.state.feature_tables.plans import ENTRIES, MATCHED, to_entries
 from bot.state.model import State

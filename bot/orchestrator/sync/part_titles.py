@@ -1,7 +1,6 @@
 """Compares the entries of a plan that name no issue with the titles of its parts."""
 
 from collections import defaultdict
-from collections.abc import Callable
 
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import TASK_WORDS
@@ -9,6 +8,7 @@ from bot.record.fact import PlanEntry
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.payload import Received
+from bot.record.text import Words
 from bot.state.feature_tables.plans import ENTRIES, MATCHED, Matches
 from bot.state.model import State
 from bot.text.outline import task_words
@@ -17,8 +17,6 @@ from bot.vocabulary import IssueId, Relation, TextId
 
 MOST_COMPARED = 200
 """The most entries of one plan that are compared."""
-
-Words = Callable[[TextId], str | None]
 
 
 @kind("parts-compared")

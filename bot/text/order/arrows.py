@@ -9,12 +9,14 @@ from bot.text.order.sections import Section
 ARROW = re.compile(
     r"(?<![-=─<])(?:[-=─]{1,99}[>►▶→]|[→⟶⇒➔➜➡►]|(?P<back>[←⟵◄]─{0,99}|<-{1,99}(?![->])))"
 )
-_STEP = re.compile(rf"{ARROW.pattern}|\b(?:(?:and )?then|puis|ensuite|followed by)\b")
+STEP = re.compile(rf"{ARROW.pattern}|\b(?:(?:and )?then|puis|ensuite|followed by)\b")
 _SIGNS = re.compile(r"\W*")
 _SHORT_TITLE = re.compile(r"[^.;:()]{0,50}\(")
 """The words before the name in "Write the parser (#3)"."""
 _REMARK = re.compile(r"\W*|[^.;]{0,60}")
 """The words between a name and its arrow in "#2 (schema) → #3"."""
+_BRACKETS = re.compile(r"(?<=[0-9]) \((?:PR|see|voir) [^()]*\)")
+_TWO_CHAINS = re.compile(r"([→>►⇒] ?[\w/#.-]+),(?= [\w/#.-]+ ?(?:[→⇒]|[-=─]+[>►]))")
 _CLAUSE = re.compile(r"[:;.](?: |$)")
 
 
@@ -22,7 +24,12 @@ def read_arrows(
     text: str, names: Names, near: Section | None, *, about_order: bool
 ) -> Iterator[Pair]:
     """Read the arrows of ``text``. Bare numbers count only where the text is ``about_order``."""
-    steps = [*_STEP.finditer(text)]
+    if not STEP.search(text):
+        return
+    text = _BRACKETS.sub("", text)
+    # In "#2 → #3, #4 → #5" the comma separates two chains. A group needs brackets, "+" or "and" there.
+    text = _TWO_CHAINS.sub(r"\1;", text)
+    steps = [*STEP.finditer(text)]
     begins = [0, *(step.end() for step in steps)]
     ends = [*(step.start() for step in steps), len(text)]
     # An entry's own words often have arrows that mean a change: "#2 Rename a → b (#3)".

@@ -1,11 +1,16 @@
 """Reads the edges of a Mermaid flowchart whose nodes name a plan's work."""
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from functools import cache
+from itertools import islice, product
 
 from bot.text.order.names import Names, Nodes, Pair
 from bot.text.order.wording import AFTER
 
+MOST_EDGES = 500
+"""Mermaid's own default limit."""
 _FLOWCHART = re.compile(r"\s*(?:graph|flowchart)\b")
 _NODE = re.compile(r"""\b(\w+) ?[\[({]{1,3}("[^"]*"|[^\[\]{}()]*)[\])}]{1,3}(?::::\w+)?""")
 _EDGE = re.compile(
@@ -20,23 +25,36 @@ def read_flowchart(rows: Sequence[str], names: Names) -> Iterator[tuple[int, Pai
     if not any(map(_FLOWCHART.match, rows)):
         return
     labels = {node[1]: node[2] for row in rows for node in _NODE.finditer(row)}
+    find_work = cache(lambda key: _look_up(key, labels.get(key, ""), names))
+    earlier_keys = defaultdict[str, dict[str, int]](dict)
+    for index, earlier, later in islice(_read_edges(rows), MOST_EDGES):
+        earlier_keys[later].setdefault(earlier, index)
+    for later in filter(find_work, earlier_keys):
+        ahead = [*earlier_keys[later].items()]
+        seen = {later}
+        for key, index in ahead:
+            if key not in seen and find_work(key):
+                yield index, (find_work(key), find_work(later))
+            elif key not in seen:  # The order passes through a node that names no work.
+                ahead += ((earlier, index) for earlier in earlier_keys.get(key, ()))
+            seen.add(key)
+
+
+def _read_edges(rows: Sequence[str]) -> Iterator[tuple[int, str, str]]:
+    """Read the index of each edge's row, and the keys of its earlier and its later node."""
     for index, row in enumerate(rows):
-        code = _NODE.sub(r"\1", row).partition("%%")[0]
-        for statement in code.split(";"):
+        for statement in _NODE.sub(r"\1", row).partition("%%")[0].split(";"):
             # Each edge adds its two ways to write a label, and its right end.
             parts = _EDGE.split(statement)
             for place in range(0, len(parts) - 1, 3):
                 label = parts[place + 1] or parts[place + 2] or ""
-                left = _find_work(parts[place], labels, names)
-                right = _find_work(parts[place + 3], labels, names)
-                if left and right and not _NO_ORDER.search(label):
-                    yield index, (right, left) if AFTER.search(label) else (left, right)
-
-
-def _find_work(end: str, labels: dict[str, str], names: Names) -> Nodes:
-    """Find the work at one end of an edge, such as ``A & B``."""
-    keys = [key.strip() for key in end.split("&")]
-    return tuple(node for key in keys for node in _look_up(key, labels.get(key, ""), names))
+                if _NO_ORDER.search(label):
+                    continue
+                ends = [parts[place].split("&"), parts[place + 3].split("&")]
+                if AFTER.search(label):
+                    ends.reverse()
+                for earlier, later in product(*ends):
+                    yield index, earlier.strip(), later.strip()
 
 
 def _look_up(key: str, label: str, names: Names) -> Nodes:

@@ -29,6 +29,9 @@ _BEFORE_LABEL = re.compile(rf"[^\w#]*(?:{_ITEM}\W+)?")
 _AFTER_BARE_LABEL = re.compile(r"[.):]| [—–-]|$")
 _NO_WORDS = re.compile(rf"(?<![\w./-]){_ITEM}|[^\w#]")
 
+_MOST_NAMESAKES = 50
+"""A name that more sections have means nothing."""
+
 Nodes = tuple[Node, ...]
 Pair = tuple[Nodes, Nodes]
 """The earlier work, and the later work."""
@@ -130,6 +133,8 @@ class Names:
             mention = read_reference(name["item"], 0, self._grammar)
             return (mention,) if mention else ()
         sections = self._labelled.get((kind, _to_label(name)[1]), [])
+        if len(sections) > _MOST_NAMESAKES:
+            return ()
         if len(sections) > 1 and not kind:
             beside = [section for section in sections if near and section.parent is near.parent]
             sections = beside or [section for section in sections if section.is_listed]

@@ -3,17 +3,19 @@
 import re
 from collections.abc import Iterator
 
-from bot.text.entries import Node, Ordering, Outline
+from bot.text.entries import Counts, Node, Ordering, Outline
 from bot.text.markdown.document import Document
 from bot.text.markdown.tasklists import find_fences
-from bot.text.mentions import most_mentions
-from bot.text.order.arrows import ARROW, read_arrows
+from bot.text.mentions import Mention, most_mentions
+from bot.text.order.arrows import ARROW, STEP, read_arrows
 from bot.text.order.drawings import read_drawing
 from bot.text.order.mermaid import read_flowchart
 from bot.text.order.names import Names, Pair
 from bot.text.order.sections import LONGEST, Passage, Sections
-from bot.text.order.wording import AFTER, read_dependencies, read_sequence
+from bot.text.order.sequences import Sequences
+from bot.text.order.wording import AFTER, RELATION, read_dependencies
 from bot.text.relations import Grammar, unaccented
+from bot.text.roles import Role, roles
 
 MOST_NAMES = 5_000
 """The most entries and items that a plan's order may name, counted at each use. The rest is not read."""
@@ -25,6 +27,7 @@ _LEGEND = re.compile(
     re.IGNORECASE,
 )
 """Matches "an arrow means depends on", which reverses the arrows."""
+_THIS = re.compile(r"\b(?:this|here|ceci|cette|celle)\b", re.IGNORECASE)
 _COMMENT = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
 _ROW = re.compile(r"([^\r\n]*)\r?\n")
 
@@ -34,14 +37,46 @@ def read_order(document: Document, grammar: Grammar, outline: Outline) -> list[O
     if len(outline.entries) + most_mentions(document.source) < 2:
         return []
     found: dict[Pair, Ordering] = {}
+    # The entry of an item also knows if that is not found.
+    positions: dict[Node, Node] = {
+        entry.stands[0]: position
+        for position, entry in enumerate(outline.entries)
+        if len(entry.stands) == 1 and entry.counts is Counts.EVERYWHERE
+    }
     room = MOST_NAMES
     for ordering in _read_all(document, Sections(document, grammar, outline), grammar):
         room -= len(ordering.earlier) + len(ordering.later)
         if room < 0:
             break
         if not _is_stated(ordering, outline):
-            found.setdefault((ordering.earlier, ordering.later), ordering)
+            earlier = tuple(positions.get(node, node) for node in ordering.earlier)
+            later = tuple(positions.get(node, node) for node in ordering.later)
+            found.setdefault(
+                (earlier, later), Ordering(earlier, later, ordering.start, ordering.end)
+            )
     return [*found.values()]
+
+
+def may_state_order(source: str) -> bool:
+    """Whether a text without a list may put the items that it names in order. It needs no parser."""
+    return most_mentions(source) > 1 and bool(
+        STEP.search(source) or RELATION.search(unaccented(source))
+    )
+
+
+def find_ordered_mentions(
+    document: Document, grammar: Grammar, outline: Outline
+) -> Iterator[Mention]:
+    """Find the items in lines such as "#2 → #3". Under "Dependencies" they say nothing about the plan itself."""
+    starts = {ordering.start for ordering in outline.order}
+    starts -= {entry.start for entry in outline.entries}
+    own = {mention for entry in outline.entries for mention in entry.stands}
+    for line in document.lines:
+        if line.start in starts:
+            named = [*roles(line, document.source, grammar)]
+            begins_with_item = named and named[0][1] is Role.FIRST
+            is_chain = begins_with_item and ARROW.search(line.text) and not _THIS.search(line.text)
+            yield from (mention for mention, _ in named if is_chain or mention in own)
 
 
 def _is_stated(ordering: Ordering, outline: Outline) -> bool:
@@ -57,10 +92,11 @@ def _read_all(document: Document, sections: Sections, grammar: Grammar) -> Itera
     is_reversed = any(map(_reverses_arrows, sections.passages))
     for arrow in _read_all_arrows(document, sections, names):
         yield Ordering(arrow.later, arrow.earlier, arrow.start, arrow.end) if is_reversed else arrow
+    sequences = Sequences(names, sections.all)
     for passage in sections.passages:
         for pair in read_dependencies(passage, names):
             yield Ordering(*pair, passage.start, passage.end)
-        for pair in read_sequence(passage, names, sections.all):
+        for pair in sequences.read(passage):
             yield Ordering(*pair, passage.start, passage.end)
 
 

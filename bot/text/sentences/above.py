@@ -194,6 +194,8 @@ def _sets_aside(line: Line, own: Over | None, *, under_heading: bool) -> bool:
     reverses = own is not None and own.word == NEEDED and about_this
     if reverses or _NO_BLOCKERS.search(" ".join(words)):
         return True
+    if words[:1] == ["related"] or words[:2] in (["see", "also"], ["voir", "aussi"]):
+        return True
     if sum(word.isalnum() for word in words) > _LABEL_WORDS or not _POINTING.isdisjoint(words):
         return False
     remarks = topic_of(line.text) in (Topic.EXCLUDED, Topic.REMARKS)

@@ -46,13 +46,16 @@ _NUMBERS = rf"{_NUMBER}(?:(?:(?:[./,&]|of|sur|and|et) )?{_NUMBER}){{0,3}}(?:\( [
 _CHILD = r"(?:(?:sub|sous|child) ?(?:task|issue|ticket|tache)|child|(?:ticket |tache )?enfant) "
 _OF = r"(?:of|de|du|d) "
 _PLAN = r"(?:epic|epopee|roadmap|feuille de route|initiative|(?:master|tracking|umbrella|parent) issue|parente?) "
+_PROJECT = r"(?:\w+ ){0,4}(?:plan|migration|rewrite|redesign|rollout|refonte|chantier) "
+"""What has steps of work. "Step 2 of the wizard" is a place in the product."""
 _IS_PIECE = (
-    rf"(?:{_PIECE}{_NUMBERS}{_OF}|part of (?=the {ITEM})|parente? (?:epic |issue )?: "
+    rf"(?:(?!step|etape){_PIECE}{_NUMBERS}{_OF}|{_PIECE}{_NUMBERS}{_OF}(?=(?:issue |ticket )?{ITEM}|{_PROJECT})"
+    rf"|part of (?=the {ITEM})|parente? (?:epic |issue )?: "
     rf"|{_ADJECTIVE}{{0,2}}{_CHILD}(?:{_NUMBERS}|de \w+ )?(?:{_OF}|for |under |pour )"
     rf"|(?:{_ADJECTIVE}{{0,2}}{_PIECE}(?:{_NUMBERS})?|(?:belongs|tracked|appartient|rattachee?|suivie?|s inscrit) )"
     rf"(?:{_OF}|for |in |under |by |to |pour |dans |par |au? )(?=(?:[\w(.]+ ){{0,6}}{_PLAN}))"
 )
-"""A numbered piece or a sub-task may name its parent by any noun. Weaker words must call it an epic or the like."""
+"""A numbered phase or a sub-task may name its parent by any noun. Weaker words must call it an epic or the like."""
 _PARENT = (
     rf"(?:(?:{_WORD}{{0,5}}{_PLAN}{_WORD}{{0,4}}[,:]? ?|(?:issue|ticket|chantier) )?{ITEM} "
     rf"|{_WORD}{{1,7}}\( (?:{_PLAN}|issue |ticket |see |voir )?{ITEM} \) "

@@ -15,9 +15,9 @@ from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.world import World
 from bot.lab.simulation.ecos.watch import StartedCrew
 from bot.lab.simulation.verdict import Violation
-from bot.orchestrator.decide.replay import Words
 from bot.record.action import Reply
 from bot.record.payload import Decided
+from bot.record.text import Words
 from bot.text.section import digest, section_in, without_sections
 from bot.vocabulary import DraftId, Index, IssueId, Permission, UserId
 

@@ -15,11 +15,12 @@ from bot.lab.simulation.ecos import drafts
 from bot.lab.simulation.ecos.github import APP_ID
 from bot.lab.simulation.ecos.watch import Watch
 from bot.lab.simulation.verdict import Violation
-from bot.orchestrator.decide.replay import Outcome, Words, replay
+from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record import codec
 from bot.record.action import Reply, Restore, Withdraw, action_id
 from bot.record.entry import Committed
 from bot.record.payload import Attempting, Decided, Done, Payload, Received, cause_of
+from bot.record.text import Words
 from bot.state.model import State
 from bot.state.snapshot import state_hash
 from bot.vocabulary import Index

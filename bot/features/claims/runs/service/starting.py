@@ -238,6 +238,7 @@ class Starter:
         needed = (
             str(caller.name(dependency.item))
             for dependency in work.dependencies(item)
+            if not dependency.order
             if work.is_met(item, dependency) and may_know(state, dependency.item.repo, item.repo)
         )
         return types.Job(

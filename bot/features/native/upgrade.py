@@ -1,0 +1,49 @@
+"""Keeps an upgrade from copying old dependencies to GitHub.
+
+A part's dependency on its own plan is not copied. If the plan is read again and the item is no part any more, that
+dependency would be copied now, although nobody wrote anything.
+"""
+
+from bot.features.native.wanted import wanted
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.inbound import Inbound, TextDue
+from bot.record.kind import Fact, kind
+from bot.record.link import Link
+from bot.state import graph
+from bot.state.fold.facts import Fold
+from bot.state.native import NOT_NATIVE
+from bot.vocabulary import Relation
+
+
+@kind("mirror-postponed")
+class MirrorPostponed(Fact):
+    """``link`` is copied to GitHub only once a new text or a command states it."""
+
+    link: Link
+
+
+def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, TextDue) or not inbound.for_entries:
+        return NOTHING
+    state = situation.known
+    near = {
+        end for link in state.links_at(inbound.origin.item) for end in (link.source, link.target)
+    }
+    facts = tuple(
+        MirrorPostponed(link)
+        for link in sorted({link for item in near for link in state.links_at(item)})
+        if link.relation is Relation.DEPENDS_ON
+        if state.links[link].native == NOT_NATIVE and wanted(link, state)
+    )
+    return Decision(facts) if facts else NOTHING
+
+
+FOLD = Fold(
+    MirrorPostponed, lambda branch, fact, index, now: graph.unmirror(branch, fact.link, index)
+)
+DESCRIPTION = LogDescription(
+    MirrorPostponed,
+    lambda fact, log: f"the upgrade does not copy to GitHub that {log.link(fact.link)}",
+)
