@@ -146,6 +146,9 @@ def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
         seen = _mention(match, grammar, code)
         if seen is not None and _unbroken(line, match, seen):
             seen = _after_its_kind(line, source, grammar, seen)
+            if line.repository and seen.repo is None:
+                owner, _, repo = line.repository.rpartition("/")
+                seen = frozen.replace(seen, owner=owner or None, repo=repo)
             last = seen.end
             yield Sighting(_at(seen, *line.span(seen.begin, seen.end)), seen.begin, seen.end)
 

@@ -60,7 +60,7 @@ _PLAIN = {
     Topic.SCOPE: Counts.IN_MASTERS,
     Topic.STUCK: Counts.IN_MASTERS,
 }
-_OF_GOALS = (Topic.WORK, Topic.PLAN)
+_OF_GOALS = (Topic.WORK, Topic.PLAN, Topic.SCOPE)
 _WEAKER_THAN_WORK = (Topic.PLAN, Topic.MAYBE_WORK, Topic.SCOPE)
 _BOXED = {Topic.EXCLUDED: Counts.NOWHERE, Topic.BLOCKERS: Counts.IN_MASTERS}
 
@@ -134,7 +134,7 @@ class _Reader:
             for line in drop_lead_ins(group, self.grammar):
                 self._line(line, boxed=line.start in boxed)
         self._pass_on()
-        self._drop_goals_with_work()
+        self._drop_false_goals()
         work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]
         if not work:  # a list of steps, in which such a line speaks of the issue
             self.found.aside = [one for one in self.found.aside if one not in self.stated]
@@ -142,9 +142,12 @@ class _Reader:
             self.entries[:] = (replace(one, counts=Counts.EVERYWHERE) for one in work)
         return self.found
 
-    def _drop_goals_with_work(self) -> None:
-        """A line with work nested in it only names a group."""
-        for entry in self.entries:
+    def _drop_false_goals(self) -> None:
+        """A line with work nested in it only names a group. A list such as Scope has goals only beside items."""
+        with_items = {entry.under for entry in self.entries if entry.stands}
+        for place, entry in enumerate(self.entries):
+            if entry.goal and entry.citing and entry.under not in with_items:
+                self.entries[place] = replace(entry, goal=False)
             above = entry.under if entry.is_work else None
             while above is not None:
                 if self.entries[above].goal:

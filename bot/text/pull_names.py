@@ -12,6 +12,8 @@ LONGEST_TITLE = 256
 """GitHub's limit, in characters."""
 
 _WORKING = (Relation.IMPLEMENTS, Relation.CLOSES, Relation.PART_OF, Relation.RELATES)
+_UNSIGNED = re.compile(r"(?i)^(?:issue|ticket) (?=[0-9]+ ?[:—–-])")
+"""The start of "Issue 3: round totals"."""
 _REVERT = re.compile(r"(?i)(?:\[[^]]*\]|\W)*revert(?:s|ed)?\b")
 _ENUMERATION = re.compile(r"(?i)(?:[\s,/&+]|\b(?:and|or|et|ou)\b)*")
 _FILLER = re.compile(r"(?i)\b(?:l['’]|(?:the|le|la|les|issues?|tickets?|bugs?|epic|also|aussi)\b)")
@@ -46,9 +48,15 @@ _OTHER_NUMBERED = re.compile(
 """Words after which a number in the name of a branch is not that of its issue."""
 
 
+def may_name_issue(title: str) -> bool:
+    """Whether :func:`read_title` may find anything. It needs no parser."""
+    return bool(most_mentions(title) or _UNSIGNED.match(title))
+
+
 def read_title(title: str, grammar: Grammar) -> tuple[Mention, ...]:
     """Return the items that ``title`` names, except those that it only cites, as in "follow-up to #3"."""
-    title = title[:LONGEST_TITLE]
+    # The padding keeps the offsets of the title.
+    title = _UNSIGNED.sub(lambda words: "#".rjust(len(words[0]), ":"), title[:LONGEST_TITLE])
     if not most_mentions(title) or _REVERT.match(title):
         return ()
     claimed: list[Mention] = []

@@ -198,3 +198,8 @@ def test_box_that_lists_an_issue_is_work_also_under_validation():
 )
 def test_line_about_other_items_states_no_link(source):
     assert typed(source) == []
+
+
+def test_scope_has_goals_only_beside_items():
+    assert work("## Scope\n- Mail (#1)\n- SMS") == "1? goal?"
+    assert work("## Scope\n- Tracking only\n## Tasks\n- #1") == "1"

@@ -24,6 +24,7 @@ def claimed_by(title: str) -> list[int]:
         "[#3] Round totals",
         "fix(#3): round totals",
         "Fix #3",
+        "Issue 3: round totals",
         "Rounding for acme/shop#3",
         "Part 2 of issue #3",
         "Remove the workaround (#3)",

@@ -79,7 +79,7 @@ def test_missing_or_hidden_entry_stays_open_and_blocks_what_requires_it(name):
     harness = PlanHarness(f"## Tasks\n- #32\n- {name} Sign\n- #33 (requires {name})")
     harness.close(STORE, "Vault#7")
     assert "1 of 3 done · 1 waiting · 0 ready · 1 without an issue" in harness.read_rollup()
-    assert "Sign *(names an item that was not found)*" in harness.read_rollup()
+    assert "Sign *(names an item that ecos cannot find or show here)*" in harness.read_rollup()
     assert "This issue waits" not in harness.read_rollup()
 
 
@@ -152,3 +152,11 @@ def test_done_alternative_does_not_settle_another_unresolved_blocker():
     harness = PlanHarness("- [ ] #34 (requires #32 or #33) (blocked by #999)")
     harness.close(STORE)
     assert harness.explain(REDEEM).startswith("blocked")
+
+
+def test_number_in_a_table_belongs_to_the_repository_of_its_row():
+    harness = PlanHarness(
+        "## Tasks\r\n| Repo | Issue |\r\n|-|-|\r\n| `FLUENCE` | #20 |\r\n| gerivdb/DevTools | #32 |\r\n| typo | #33 |"
+    )
+    assert "0 of 3 done · 0 waiting · 1 ready · 2 without an issue" in harness.read_rollup()
+    assert harness.links() == {("FLUENCE#20", "part-of", PLAN)}

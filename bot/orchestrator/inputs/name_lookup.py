@@ -133,6 +133,9 @@ class Names:
     def _may_say(self, name: RepoName) -> bool:
         if self.where is None:
             return True
+        here = self.repositories.get(self.where.id)
+        if here is not None and is_scan(here.installation):
+            return True  # Only the operator sees a scan. A server hides these links like those with full names.
         repo = self._bearer(name.folded())
         known = None if repo is None else self.repositories.get(repo)
         return known is not None and may_name(

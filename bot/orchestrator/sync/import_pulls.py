@@ -19,7 +19,7 @@ from bot.record.listed import ListedPull
 from bot.record.snapshots import Branches, ItemSnapshot
 from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
 from bot.state.graph import inferred_proofs
-from bot.text.mentions import most_mentions
+from bot.text.pull_names import may_name_issue
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 MOST_UNTELLING = 100
@@ -143,7 +143,7 @@ class PullImporter:
         issue = IssueId(pull.id.repo, branches.number if branches else 0)
         return (
             Link(pull.id, Relation.RELATES, issue) in state.links
-            or most_mentions(self._work.context.words(pull.title) or "") > 0
+            or may_name_issue(self._work.context.words(pull.title) or "")
             or any(inferred_proofs(state, pull.id))
         )
 

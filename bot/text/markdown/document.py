@@ -70,6 +70,8 @@ class Line:
     """The pieces' texts, joined."""
     folded: bool = False
     """Whether it is inside ``<details>``."""
+    repository: str = ""
+    """For a cell with an issue's number: the name in the column "Repository" of its row."""
 
     def span(self, begin: int, end: int) -> tuple[int, int]:
         """Offsets into the source of ``text[begin:end]``, which must not be empty."""

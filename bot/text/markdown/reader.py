@@ -20,6 +20,7 @@ from markdown_it.token import Token
 from bot.text.markdown.document import SIGNS, Block, Document, Line
 from bot.text.markdown.inline import Kind, scan
 from bot.text.markdown.lines import cut
+from bot.text.markdown.repository_column import add_repositories
 
 LENGTH_LIMIT = 65_536
 """Code points: GitHub's own limit for bodies and comments."""
@@ -66,7 +67,8 @@ def read(source: str) -> Document:
     """Parse a text. Never raises, and takes bounded time for any text."""
     reader = _Reader(source)
     reader.run()
-    return Document(source, tuple(reader.lines), reader.read_to, tuple(reader.notes))
+    lines = tuple(add_repositories(reader.lines, source))
+    return Document(source, lines, reader.read_to, tuple(reader.notes))
 
 
 class _Reader:

@@ -77,6 +77,7 @@ class Names:
     def __init__(self, sections: Sequence[Section], grammar: Grammar) -> None:
         self._grammar = grammar
         self._labelled = defaultdict[Label, list[Section]](list)
+        self._numbered = set[Section]()
         self._titled = defaultdict[str, list[Section]](list)
         for section in sections:
             if not section.work:
@@ -93,6 +94,9 @@ class Names:
         """Name the entries of the only list near ``section`` by their places, unless they have names."""
         while not section.work and section.parent:
             section = section.parent
+        if section in self._numbered:
+            return
+        self._numbered.add(section)
         entries = [section]
         while len(entries) == 1:
             entries = [child for child in entries[0].children if child.work]

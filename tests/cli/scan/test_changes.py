@@ -3,7 +3,7 @@
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.vocabulary import CommentId, IssueRef
+from bot.vocabulary import CommentId, IssueRef, RepoName
 from tests.cli.scan.conftest import Shell
 from tests.cli.scan.hub import API, LIB, LINKS, WEB, Hub, contents, links, long, names
 
@@ -136,3 +136,8 @@ def test_a_second_scan_of_an_issue_finds_changes(run: Shell, hub: Hub) -> None:
     hub.act(acts.Comment("anna", WEB, 3, "Part of octo/api#1"))
 
     assert run.scan("octo/api#1")["roll_ups"] == run.fresh("octo/api#1")["roll_ups"]
+
+
+def test_scan_resolves_the_short_name_of_a_private_repository(run, hub):
+    hub.act(acts.OpenIssue("solo", RepoName("solo", "open"), "Later", "Blocked by secret#1"))
+    assert "open#2 depends-on secret#1" in links(run.json("scan", "solo", GH_TOKEN="ghp_solo"))
