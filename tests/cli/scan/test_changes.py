@@ -140,4 +140,4 @@ def test_a_second_scan_of_an_issue_finds_changes(run: Shell, hub: Hub) -> None:
 
 def test_scan_resolves_the_short_name_of_a_private_repository(run, hub):
     hub.act(acts.OpenIssue("solo", RepoName("solo", "open"), "Later", "Blocked by secret#1"))
-    assert "open#2 depends-on secret#1" in links(run.json("scan", "solo", GH_TOKEN="ghp_solo"))
+    assert "solo/open#2 depends-on solo/secret#1" in links(run.scan("solo", GH_TOKEN="ghp_solo"))
