@@ -17,6 +17,7 @@ from bot.runner.prompt import Entry, Situation, prompt_for
 from bot.runner.pulls import Pulls
 from bot.system.clock import wall_clock
 from bot.system.terminal import join
+from bot.text.secrets import Secrets
 from bot.vocabulary import Instant, IssueRef, RepoName
 
 
@@ -55,6 +56,11 @@ class Parts:
             with suppress(launch.NotInWorkspace):
                 job.resolved(command)
 
+    def secrets(self, job: Job | None = None) -> Secrets:
+        """Return what must not leave this machine. The tokens of ecos are also known by their form."""
+        tokens = (self.pulls.token(), job.issue_token if job else "")
+        return launch.gather_secrets(self.profile, self.environment, tokens)
+
     async def workspace(self, job: Job) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
         return await self.workspaces.of(ref, job.title, job.branch)
@@ -80,6 +86,7 @@ class Parts:
             },
             dollars=job.dollars_left,
             minutes=None if job.seconds_left is None else job.seconds_left / 60,
+            tokens=(self.pulls.token(),),
         )
 
     def prompt(self, job: Job, context: Entry, conflicts: Sequence[str] = ()) -> str:

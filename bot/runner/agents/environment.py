@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 
 from bot.errors import Misconfigured
 from bot.system.places import SYSTEM_VARIABLES, USER_VARIABLES
+from bot.text.secrets import Secrets, read_secrets
 
 _CERTIFICATES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE")
 _PROXIES = ("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy")
@@ -15,8 +16,6 @@ _NAME = re.compile(
     re.IGNORECASE,
 )
 _TOKEN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
-_SECRET = re.compile("KEY|TOKEN|SECRET|PASSWORD", re.IGNORECASE)
-_SHORTEST_SECRET = 8
 FIXED = {
     "TERM": "dumb",
     "NO_COLOR": "1",
@@ -48,10 +47,10 @@ def of_machine(given: Mapping[str, str]) -> dict[str, str]:
 
 def listed(names: Iterable[str], given: Mapping[str, str]) -> dict[str, str]:
     """Those of ``names`` that are set. Raises Misconfigured if one has a credential under another name."""
-    own = secrets_in({name: text for name, text in given.items() if _NAME.fullmatch(name)})
+    own = Secrets(read_credentials(given))
     kept = {name: given[name] for name in names if name in given}
     for name, text in kept.items():
-        if is_credential(name, text) or any(secret in text for secret in own):
+        if is_credential(name, text) or own.find_known(text):
             raise Misconfigured(
                 f"{name} holds a credential for GitHub or ecos, which no agent gets: unset it, or remove it "
                 "from the profile's variables"
@@ -59,10 +58,6 @@ def listed(names: Iterable[str], given: Mapping[str, str]) -> dict[str, str]:
     return kept
 
 
-def secrets_in(variables: Mapping[str, str]) -> list[str]:
-    """The values that no log may show."""
-    return [
-        text
-        for name, text in variables.items()
-        if _SECRET.search(name) and len(text) >= _SHORTEST_SECRET
-    ]
+def read_credentials(given: Mapping[str, str]) -> list[str]:
+    """Return the secrets in the variables of GitHub and ecos."""
+    return [*read_secrets({name: text for name, text in given.items() if _NAME.fullmatch(name)})]

@@ -2,9 +2,11 @@
 
 import hashlib
 import os
+import re
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from itertools import pairwise
 from pathlib import Path
 
 from bot.config.values import quoted
@@ -12,6 +14,7 @@ from bot.errors import Misconfigured
 from bot.runner.agents import environment
 from bot.runner.agents.profiles import PLACEHOLDER, Command, Profile, Shared, is_relative
 from bot.system.places import find_command, unsafe_argument
+from bot.text.secrets import Secrets, read_secrets
 
 _SYSTEM = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix"),
@@ -28,12 +31,25 @@ class NotInWorkspace(CannotStart):
     """A set-up or test command is a file of the repository, and that is missing."""
 
 
+def gather_secrets(profile: Profile, given: Mapping[str, str], tokens: Iterable[str]) -> Secrets:
+    """Gather what must not leave this machine. ``given`` is the runner's environment."""
+    listed = {name: given[name] for name in profile.variables if name in given}
+    values = [*tokens, *environment.read_credentials(given)]
+    values += read_secrets(listed)
+    values += read_secrets(profile.environment)
+    for before, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
+        is_option_value = re.fullmatch(r"--[\w-]+", before) and not word.startswith("-")
+        values += read_secrets({before if is_option_value else "": word})
+    return Secrets(values)
+
+
 @dataclass(frozen=True)
 class Job:
     """One attempt at an issue.
 
     ``clone``: git objects that the workspace borrows. ``folder``: private, for this issue, outside the workspace.
     ``environment``: the runner's. ``variables``: for the agent alone. ``dollars`` and ``minutes``: what it may use.
+    ``tokens``: those of the runner, which no log may show.
     """
 
     profile: Profile
@@ -46,6 +62,12 @@ class Job:
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     dollars: float | None = None
     minutes: float | None = None
+    tokens: tuple[str, ...] = field(default=(), repr=False)
+
+    @property
+    def secrets(self) -> Secrets:
+        tokens = (*self.tokens, *read_secrets(self.variables))
+        return gather_secrets(self.profile, self.environment, tokens)
 
     @property
     def files(self) -> Path:

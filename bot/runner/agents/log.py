@@ -3,12 +3,12 @@
 import os
 import re
 from collections import deque
-from collections.abc import Iterable
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from bot.system.files import replace_file
 from bot.system.private_files import make_private, make_private_folder
+from bot.text.secrets import Secrets
 
 HALF = 5_000_000
 """Bytes after which the file becomes ``NAME.1``, and the one before that is dropped."""
@@ -45,10 +45,11 @@ def end_of(path: Path, size: int) -> str:
 class Log:
     """Each method may raise OSError."""
 
-    def __init__(self, path: Path, secrets: Iterable[str] = ()) -> None:
+    def __init__(self, path: Path, secrets: Secrets | None = None) -> None:
         make_private_folder(path.parent)
         make_private(path)
-        self._path, self._secrets = path, sorted(secrets, key=len, reverse=True)
+        self._path = path
+        self._secrets = secrets or Secrets()
         self._file = path.open("ab")
         self._tail = deque[str](maxlen=200)
 
@@ -58,9 +59,7 @@ class Log:
 
     def add(self, text: str) -> str:
         """Append lines, and return the last one that is not empty."""
-        text = printable(text)
-        for secret in self._secrets:
-            text = text.replace(secret, "***")
+        text = self._secrets.mask(printable(text))
         lines = [line[:LONGEST_LINE] for line in text.rstrip("\n").split("\n")]
         self._tail += lines
         self._file.write("".join(f"{line}\n" for line in lines).encode())

@@ -14,7 +14,6 @@ from contextlib import closing, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from bot.runner.agents.environment import secrets_in
 from bot.runner.agents.launch import CannotStart, Job, NotInWorkspace
 from bot.runner.agents.log import Log
 from bot.runner.agents.output import LONGEST_EVENT, READERS, Kind, Reader, Updates, cause_in
@@ -183,7 +182,7 @@ class _Run:
 
     async def run(self, work: Callable[[], Awaitable[None]]) -> Ending:
         """``work`` returns when the program is done."""
-        with closing(Log(self._job.log, secrets_in(self._variables))) as self._log:
+        with closing(Log(self._job.log, self._job.secrets)) as self._log:
             self._log.add(f"--- {self._name}: {join(self._command)}")
             (self._job.folder / "running").touch()
             try:
