@@ -51,6 +51,8 @@ class Ending(StrEnum):
     """It was opened or updated."""
     NO_CHANGE = "no-change"
     TESTS_FAILED = "tests-failed"
+    REFUSED = "refused"
+    """The runner's check, or GitHub, refused the content of the changes."""
     CRASHED = "crashed"
     SILENT = "silent"
     LIMIT = "limit"
@@ -68,6 +70,8 @@ class Ending(StrEnum):
 
     SIGN_IN = "sign-in"
     QUOTA = "quota"
+    SIGNING = "signing"
+    """The commit could not be signed."""
     NO_PROGRAM = "no-program"
     CLONE_FAILED = "clone-failed"
     SETUP_FAILED = "setup-failed"
@@ -78,7 +82,9 @@ class Ending(StrEnum):
 MACHINE_FAULTS = frozenset(
     {Ending.NO_PROGRAM, Ending.CLONE_FAILED, Ending.SETUP_FAILED, Ending.PUSH_FAILED}
 )
-NOT_STARTED = MACHINE_FAULTS | {Ending.SIGN_IN, Ending.QUOTA}
+PROFILE_FAULTS = frozenset({Ending.SIGN_IN, Ending.QUOTA, Ending.SIGNING})
+"""These pause the profile."""
+NOT_STARTED = MACHINE_FAULTS | PROFILE_FAULTS
 """These use no attempt, of the issue or of the day."""
 INTERRUPTIONS = frozenset({Ending.STOPPED, Ending.ASKED, Ending.BLOCKED})
 """These use no attempt of the issue."""

@@ -61,6 +61,8 @@ VERSIONS: Mapping[str, int] = {
     "silence-confirmed": 2,
     "digest-due": 2,
     "digest-shown": 2,
+    "end-called": 2,
+    "attempt-ended": 2,
     "decided": 2,
     "done": 2,
 }
@@ -81,6 +83,8 @@ STEPS: Mapping[tuple[str, int], Step] = {
     ("silence-confirmed", 1): _same,
     ("digest-due", 1): _same,
     ("digest-shown", 1): _same,
+    ("end-called", 1): _same,
+    ("attempt-ended", 1): _same,
     ("decided", 1): _decided,
     ("done", 1): _done,
 }

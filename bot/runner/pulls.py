@@ -29,7 +29,12 @@ class _Issue(Shape):
     number: int
 
 
+class _Branch(Shape):
+    ref: str
+
+
 class _Pull(Shape):
+    base: _Branch
     number: int
     state: str
     merged_at: str | None = None
@@ -40,6 +45,8 @@ class PullRequest:
     number: int
     state: Literal["open", "merged", "closed"]
     created: bool = False
+    base: str = ""
+    """The branch that it would be merged into."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +89,9 @@ class Pulls:
         if isinstance(outcome, Answer) and "draft pull requests are not" in _why(outcome).lower():
             outcome = await self.github.send(Call(None, "POST", path, body=wanted))
         if isinstance(outcome, Answer) and outcome.status == 201:
-            return PullRequest(parse(outcome.body, _Pull, what).number, "open", created=True)
+            return PullRequest(
+                parse(outcome.body, _Pull, what).number, "open", created=True, base=base
+            )
         # The answer may have been lost, or an earlier request arrived late. GitHub allows one for each branch.
         if (found := await self.newest(ref.repo, branch)) and found.state == "open":
             return found
@@ -98,8 +107,10 @@ class Pulls:
         if pull is None:
             return None
         if pull.state == "open":
-            return PullRequest(pull.number, "open")
-        return PullRequest(pull.number, "merged" if pull.merged_at else "closed")
+            return PullRequest(pull.number, "open", base=pull.base.ref)
+        return PullRequest(
+            pull.number, "merged" if pull.merged_at else "closed", base=pull.base.ref
+        )
 
 
 def _why(answer: Answer) -> str:

@@ -47,10 +47,11 @@ _LIMITS = {
     "slots_per_repository": "Agents at a time in one repository.",
     "open_pull_requests": "Start no new issue while so many wait for review.",
 }
-_ENDINGS = {
+_ENDINGS: dict[str | None, str] = {
     Ending.PULL_REQUEST: "its work is in the pull request",
     Ending.NO_CHANGE: "the agent changed nothing",
     Ending.TESTS_FAILED: "the tests failed",
+    Ending.REFUSED: "the changes could not be published as they were",
     Ending.CRASHED: "the agent crashed",
     Ending.SILENT: "the agent was silent for too long",
     Ending.LIMIT: "stopped at a limit",
@@ -62,6 +63,7 @@ _ENDINGS = {
     Ending.BLOCKED: "the issue was blocked",
     Ending.SIGN_IN: "the agent was not signed in",
     Ending.QUOTA: "the agent's quota was used up",
+    Ending.SIGNING: "the commit could not be signed",
     Ending.NO_PROGRAM: "a program was missing",
     Ending.CLONE_FAILED: "the clone failed",
     Ending.SETUP_FAILED: "the set-up failed",
@@ -131,7 +133,7 @@ def _state(row: runs.RunRow) -> str:
         return f"running in slot {row.slot.rpartition('-')[2]}"
     if row.needs == "stopped":
         return "stopped until `/ecos release`"
-    last = _ENDINGS[row.ending] if row.ending else ""
+    last = _ENDINGS.get(row.exact_ending) or _ENDINGS.get(row.ending, "")
     return f"needs a person: {_NEEDS.get(row.needs, last)}" if row.needs else last
 
 

@@ -8,7 +8,7 @@ from itertools import pairwise
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
-from bot.record.clients import MACHINE_FAULTS, Ending
+from bot.record.clients import MACHINE_FAULTS
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
 from bot.state.cycles import components, cycle_through
@@ -50,8 +50,8 @@ def runner(item: IssueId, work: OpenWork) -> Signal | None:
     if attempt is None or attempt.ended is None or _is_held(item, work):
         return None
     pause = ACCOUNTS.of(work.state).get(attempt.profile, Account()).pause
-    signed_out = attempt.ending is Ending.SIGN_IN and pause and pause.cause is Ending.SIGN_IN
-    if not signed_out and attempt.ending not in MACHINE_FAULTS:
+    awaits_resume = pause and pause.cause is attempt.ending and pause.until is None
+    if not awaits_resume and attempt.ending not in MACHINE_FAULTS:
         return None
     return Signal(Concern.RUNNER, item, attempt.ended, weight=1 + len(work.around(item).dependents))
 

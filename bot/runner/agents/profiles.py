@@ -60,6 +60,8 @@ class Profile:
     arguments: Command = ()
     acp: bool = False
     output: str = "text"
+    success_codes: tuple[int, ...] = ()
+    allow: tuple[str, ...] = ()
     setup: tuple[Command, ...] = ()
     test: tuple[Command, ...] = ()
     repositories: Mapping[str, Steps] = field(default_factory=dict)
@@ -292,11 +294,27 @@ def _path(entry: Entry) -> str:
     return path
 
 
+def _read_exit_code(entry: Entry) -> int:
+    if not re.fullmatch("[0-9]{1,10}", str(entry.value)):
+        raise entry.mistake("write an exit code, such as 1")
+    return int(str(entry.value))
+
+
+def _read_path_pattern(entry: Entry) -> str:
+    """Read a pattern for paths as git writes them. A folder with a final slash stands for all in it."""
+    pattern = entry.text().replace("\\", "/").removeprefix("./")
+    if not pattern or re.match("~?/|[A-Za-z]:/", pattern) or ".." in pattern.split("/"):
+        raise entry.mistake("write a path from the repository's root, such as tests/keys/*.pem")
+    return f"{pattern}*" if pattern.endswith("/") else pattern
+
+
 _KEYS: dict[str, Callable[[Entry], Any]] = {
     "command": _own_command,
     "arguments": _arguments,
     "acp": Entry.flag,
     "output": lambda entry: entry.one_of(READERS),
+    "success_codes": lambda entry: tuple(map(_read_exit_code, entry.rows("[1, 2]"))),
+    "allow": lambda entry: tuple(map(_read_path_pattern, entry.rows("[tests/keys/*.pem]"))),
     "setup": _commands,
     "test": _commands,
     "repositories": _repositories,

@@ -275,7 +275,8 @@ class _Run:
 
     def _ending(self) -> tuple[Kind, str]:
         code, reader, profile = self.process.returncode, self._reader, self._job.profile
-        if reader.end and (reader.end != "exited" or not code or self.session):
+        succeeded = not code or (self._is_agent and code in profile.success_codes)
+        if reader.end and (reader.end != "exited" or succeeded or self.session):
             return reader.end, _REPORTED[reader.end]
         if not code and not self.session:
             return "exited", _REPORTED["exited"]
@@ -289,6 +290,9 @@ class _Run:
         # An agent that gives up before its first event says why on standard error.
         if self._is_agent and not reader.has_events and (cause := cause_in(errors)):
             return cause, _REPORTED[cause]
+        # Only now: an agent may use the same code when it succeeds and when it cannot sign in.
+        if succeeded and not self.session:
+            return "exited", _REPORTED["exited"]
         return "crashed", f"exited with code {code}"
 
     async def _read(

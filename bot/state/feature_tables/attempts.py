@@ -130,7 +130,7 @@ class Booking:
 
 @dataclass(frozen=True, slots=True)
 class Pause:
-    """``cause``: sign-in or quota; ``None`` if somebody asked for it. Without ``until`` it lasts until it is ended."""
+    """``cause``: one of ``PROFILE_FAULTS``, or ``None`` if asked for. Without ``until`` it lasts until it is ended."""
 
     cause: Ending | None = None
     until: Instant | None = None

@@ -29,7 +29,9 @@ async def opened(pulls: list[Any], issue: str = "open", fault: str = "") -> Pull
             return Say(422, {"message": "Validation Failed", "errors": [{"message": "No commits"}]})
         if fault == "no drafts" and asked.body.get("draft"):
             return Say(422, NO_DRAFTS)
-        pulls.append({"number": 9, "state": "open", **asked.body})
+        pulls.append(
+            {"number": 9, "state": "open", **asked.body, "base": {"ref": asked.body["base"]}}
+        )
         if fault == "lost":
             raise HangUp
         return Say(201, pulls[-1])
@@ -45,15 +47,17 @@ async def opened(pulls: list[Any], issue: str = "open", fault: str = "") -> Pull
 async def test_a_branch_gets_one_pull_request(fault: str) -> None:
     pulls: list[Any] = []
     assert (await opened(pulls, fault=fault)).number == 9
-    assert await opened(pulls) == PullRequest(9, "open")
-    drafts = [(pull["base"], pull.get("draft", False)) for pull in pulls]
+    assert await opened(pulls) == PullRequest(9, "open", base="trunk")
+    drafts = [(pull["base"]["ref"], pull.get("draft", False)) for pull in pulls]
     assert drafts == [("trunk", fault != "no drafts")]
 
 
 async def test_only_a_reopened_issue_gets_another_after_a_merge() -> None:
-    pulls = [{"number": 5, "state": "closed", "merged_at": "2026-01-01T00:00:00Z"}]
-    assert await opened(pulls, "closed") == PullRequest(5, "merged")
-    assert await opened(pulls, "open") == PullRequest(9, "open", created=True)
+    pulls = [
+        {"number": 5, "state": "closed", "merged_at": "2026-01-01T00:00:00Z", "base": {"ref": "v1"}}
+    ]
+    assert await opened(pulls, "closed") == PullRequest(5, "merged", base="v1")
+    assert await opened(pulls, "open") == PullRequest(9, "open", created=True, base="trunk")
 
 
 async def test_a_refusal_has_its_reason() -> None:

@@ -14,6 +14,7 @@ from bot.state.feature_tables.agents import agent_of_bot
 from bot.state.feature_tables.attempts import is_runners_claim
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder, Stage, marked
 from bot.state.feature_tables.repairs import (
+    Flaw,
     Request,
     causes,
     failures,
@@ -93,6 +94,24 @@ def postponed(item: IssueId, state: State) -> tuple[Fact, ...]:
     repair = repair_of(claim.pull, state)
     fewer = replace(repair, attempts=repair.attempts - 1)
     return (RepairNoted(claim.pull, fewer),) if repair.attempts else ()
+
+
+def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
+    """Keep the push of a repair that broke off from answering the reviews and commands that it began with.
+
+    Checks and conflicts need no such care: GitHub judges them again for the new commit.
+    """
+    repair = repair_of(pull, state)
+    asked = {request.key for request in repair.requests if request.flaw is not Flaw.CONFLICTS}
+    unanswered = asked.intersection(repair.handed)
+    if not unanswered:
+        return ()
+    requests = tuple(
+        replace(request, heads=()) if request.key in unanswered else request
+        for request in repair.requests
+    )
+    handed = tuple(key for key in repair.handed if key not in unanswered)
+    return (RepairNoted(pull, replace(repair, requests=requests, handed=handed)),)
 
 
 def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:

@@ -96,6 +96,8 @@ class Job(Struct, frozen=True, kw_only=True):
     branch: str | None = None
     needs_repair: tuple[str, ...] = ()
     depends_on: tuple[str, ...] = ()
+    is_last: bool = False
+    """If this attempt fails, the issue's attempts or repairs are used up."""
 
 
 class NextResult(Struct, frozen=True, kw_only=True):
@@ -157,6 +159,8 @@ class End(Arguments, frozen=True):
     dollars: Amount | None = None
     pull_request: Annotated[int, Meta(ge=1, le=2**31)] | None = None
     output: Output = ""
+    broke_off: bool = False
+    """The agent did not finish the work that was pushed, so it answers no request for changes."""
 
 
 class EndResult(Struct, frozen=True):
@@ -185,6 +189,8 @@ class RunRow(Struct, frozen=True, kw_only=True):
     ending: Ending | None
     needs: str | None
     pull_request: str | None
+    exact_ending: str | None = None
+    """As ``ending``, which has the nearest value that every released runner can read. This one may gain values."""
 
 
 class ProfileRow(Struct, frozen=True, kw_only=True):

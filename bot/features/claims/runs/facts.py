@@ -1,7 +1,7 @@
 """The calls of runners, the facts that follow from them, and how these change the state."""
 
 from bot.frozen import replace
-from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
+from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, PROFILE_FAULTS, Ending
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import (
@@ -80,6 +80,8 @@ class EndCalled(FeatureInbound):
     pull: IssueId | None = None
     need: Need | None = None
     question: TextId | None = None
+    broke_off: bool = False
+    """The agent did not finish the work that was pushed."""
 
 
 @kind("limits-called")
@@ -242,7 +244,7 @@ def _charge(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> 
 
 def _pause(account: Account, fact: AttemptEnded, now: Instant) -> Pause | None:
     """A person's pause stays theirs."""
-    if fact.ending not in (Ending.SIGN_IN, Ending.QUOTA) or account.pause == Pause():
+    if fact.ending not in PROFILE_FAULTS or account.pause == Pause():
         return account.pause
     until = Instant(now + QUOTA_PAUSE)
     return Pause(fact.ending, until if fact.ending is Ending.QUOTA else None)

@@ -196,9 +196,11 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
         return Decision(charged_late(call, state))
     item, claim, ended = booking.item, claim_of(booking, state), charged(call, booking)
     if ended.pull is not None:
-        return Decision(
-            (ended, *_delivered(ended.pull, item, claim, situation.after((ended,)).known))
-        )
+        facts: tuple[Fact, ...] = (ended,)
+        if call.broke_off and booking.turn:
+            facts += repairs.keep_requests_open(ended.pull, state)
+        delivered = _delivered(ended.pull, item, claim, situation.after(facts).known)
+        return Decision((*facts, *delivered))
     if claim is None:
         return Decision((ended,))
     released = *repairs.postponed(item, state), ClaimEnded(item, End.RELEASED, waits=True)

@@ -162,6 +162,8 @@ def _explained(obstacle: Obstacle, budget: Budget, retry: str) -> str:
         return f"{name} has used up its quota, and is paused until {timestamp(pause.until)}."
     if pause and pause.cause is Ending.SIGN_IN:
         return f"{name} is not signed in. Sign in, then run `ecos run resume {name}`."
+    if pause and pause.cause is Ending.SIGNING:
+        return f"A commit of {name} could not be signed. Unlock your signing key, then run `ecos run resume {name}`."
     if pause and budget.account.pause != pause:
         return f"{name} has the capacity 0 in the roster: see `ecos team`."
     if pause:

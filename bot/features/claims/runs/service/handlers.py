@@ -143,6 +143,7 @@ class RunService:
             round(asked.seconds * 1000),
             cost_of(asked.dollars),
             IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
+            broke_off=asked.broke_off,
         )
         self._report(Report(item, call.token, call.time, call.cost, asked.output))
         need = rules.need_after(

@@ -9,6 +9,7 @@ from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service.units import limits_of
 from bot.messaging.events.formats import timestamp
 from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Ending
 from bot.state.feature_tables.attempts import (
     ACCOUNTS,
     AGENT_RUNS,
@@ -21,6 +22,9 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.vocabulary import IssueId
 from bot.work.status import is_workable
+
+_NEAREST_ENDINGS = {Ending.REFUSED: Ending.TESTS_FAILED, Ending.SIGNING: Ending.PUSH_FAILED}
+"""Older runners cannot read a listing with an ending that they do not know."""
 
 
 def listing(caller: Caller, asked: types.List, declared: Mapping[str, Settings]) -> types.Listing:
@@ -70,6 +74,7 @@ def _run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
     booking = booking_of(last.profile, last.token, caller.state) if last else None
     total = run.total + booking.use if booking else run.total
     shown = run.pull if run.pull and run.pull.repo in caller.sees else None
+    ending = last.ending if last else None
     return types.RunRow(
         item=str(caller.name(item)),
         profile=last.profile if last else "",
@@ -78,7 +83,8 @@ def _run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
         turns=total.turns,
         seconds=total.time / 1000,
         dollars=total.cost / DOLLAR,
-        ending=last.ending if last else None,
+        ending=_NEAREST_ENDINGS.get(ending, ending) if ending else None,
+        exact_ending=ending.value if ending else None,
         needs=need.value if need else None,
         pull_request=str(caller.name(shown)) if shown else None,
     )

@@ -14,6 +14,7 @@ from bot.features.claims.rules import forbidden
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.branches import is_runners
 from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
+from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.rules import claim_of, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice
 from bot.features.claims.runs.service.pulls import Conflicts, branch_of
@@ -291,6 +292,8 @@ def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | No
     if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
         return None
     attempt = run.attempts[-1]
+    budget = budget_of(attempt.profile, state, booking.seen, booking.declared)
+    after_failure = replace(run, used=run.used + booking.use)
     return replace_struct(
         job,
         attempt=attempt.number,
@@ -301,4 +304,5 @@ def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | No
         seconds_left=left(booking.most_time, booking.time, 1000),
         dollars_left=left(booking.most_cost, booking.cost, DOLLAR),
         needs_repair=attempt.repairs,
+        is_last=budget.need(after_failure, turn=booking.turn) is not None,
     )
