@@ -9,15 +9,18 @@ from pathlib import Path
 from starlette.requests import Request
 from starlette.responses import Response
 
+from bot.lab.runs.push_rules import PushRules, refuse_push
 from bot.lab.runs.repositories import OLDEST_GIT, Repositories
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.call import can_see
 from bot.lab.sandbox.caller import AsNobody, AsUser, caller_of
+from bot.lab.sandbox.changes.branches import delete_branch
 from bot.lab.sandbox.changes.code import receive
-from bot.lab.sandbox.model.commits import MAIN, Draft, ancestry, commit
+from bot.lab.sandbox.model.commits import Draft, ancestry, commit
 from bot.lab.sandbox.model.records import Commit, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.permits import allow
+from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shell import Sandbox
 from bot.runner.git.program import check_git
 from bot.vocabulary import RepoId, RepoName, UserId
@@ -34,6 +37,7 @@ class GitServer:
     box: Sandbox
     git: Repositories
     forbidden: list[str] = field(default_factory=list)
+    rules: PushRules = field(default_factory=PushRules)
     _written: dict[RepoId, dict[str, str]] = field(default_factory=dict)
     _capabilities: bytes = b""
 
@@ -57,7 +61,7 @@ class GitServer:
         elif pusher is None or lists:
             answer = await asyncio.to_thread(run)
         else:
-            answer = run()
+            answer = refuse_push(self.git, repo, self.rules, body) or run()
             self._read_branches(repo, pusher)
         if lists and (service == PUSH or "version=2" not in version):
             answer = b"%04x# service=%b\n0000%b" % (len(service) + 15, service.encode(), answer)
@@ -85,7 +89,8 @@ class GitServer:
         """Bring git's branches to where the world has them."""
         tips, written = self.box.world.store.tips, self._written.get(repo, {})
         now = {ref.name: sha for ref, sha in tips.items() if (ref.repo, ref.fork) == (repo, None)}
-        self.git.set_branches(repo, dict(now.items() - written.items()))
+        deleted = dict.fromkeys(written.keys() - now.keys(), NO_COMMIT)
+        self.git.set_branches(repo, deleted | dict(now.items() - written.items()))
         self._written[repo] = now
 
     def _read_branches(self, repo: RepoId, pusher: UserId) -> None:
@@ -93,7 +98,7 @@ class GitServer:
         world, before, after = self.box.world, self._written[repo], self.git.branches(repo)
         stamp, self._written[repo] = Stamp(pusher, self.box.clock()), after
         for name in before.keys() - after.keys():
-            world.store = replace(world.store, tips=world.store.tips.delete(Ref(repo, name)))
+            world.record(PUSHED, delete_branch(world.store, stamp, Ref(repo, name)), stamp.at)
             self.forbidden.append(f"{name} was deleted")
         for name, sha in sorted(after.items() - before.items()):
             commits, pulls = world.store.commits, world.store.open_from(Ref(repo, name))
@@ -103,7 +108,7 @@ class GitServer:
                 made = Commit(ids[0], first, repo, name, files, message, stamp, pull, second)
                 commits = commits.set(made.sha, made)
             store = replace(world.store, commits=commits)
-            if name == MAIN:
+            if name == store.default_branch(repo):
                 self.forbidden.append(f"{name} was pushed to")
             elif name in before and before[name] not in ancestry(store, sha):
                 self.forbidden.append(f"commits of {name} were overwritten")
@@ -117,9 +122,10 @@ def serve_git(box: Sandbox, folder: Path) -> GitServer:
     server = GitServer(box, Repositories(folder))
     store = replace(box.world.store, git=server.git)
     for repo in store.repositories.values():
-        server.git.create(repo.id)
-        first = Draft(repo.id, None, MAIN, "", {"README.md": f"# {repo.name}\n".encode()}, "Begin")
+        server.git.create(repo.id, repo.default_branch)
+        files = {"README.md": f"# {repo.name}\n".encode()}
+        first = Draft(repo.id, None, repo.default_branch, "", files, "Begin")
         store, made = commit(store, Stamp(repo.owner, repo.created_at), first)
-        store = replace(store, tips=store.tips.set(Ref(repo.id, MAIN), made.sha))
+        store = replace(store, tips=store.tips.set(Ref(repo.id, repo.default_branch), made.sha))
     box.world.store, box.git = store, server.respond
     return server

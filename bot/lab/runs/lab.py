@@ -35,7 +35,7 @@ from bot.lab.runs.scripts import Scripts
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.model.commits import tip
-from bot.lab.sandbox.model.records import Issue
+from bot.lab.sandbox.model.records import MAIN, Issue
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository, SeedUser
 from bot.lab.sandbox.stories.story import Story
 from bot.runner.git.program import check_git
@@ -58,7 +58,9 @@ _POLLING = replace(PACE, active=_OFTEN, quiet=_OFTEN, active_others=_RARELY, qui
 Event = Mapping[str, Any]
 
 
-def shop(*names: str, policy: Mapping[str, object] | None = None) -> Story:
+def shop(
+    *names: str, policy: Mapping[str, object] | None = None, default_branch: str = MAIN
+) -> Story:
     """Private repositories that trust each other, without issues. ``policy``: more keys of ``ecosystem.yml``."""
     roles = {USER: Permission.ADMIN, REVIEWER: Permission.WRITE}
     ecosystem = Ecosystem(
@@ -66,7 +68,14 @@ def shop(*names: str, policy: Mapping[str, object] | None = None) -> Story:
         (SeedOwner(OWNER, True, None, True),),
         tuple(SeedUser(login, False, None) for login in (*roles, "stranger")),
         tuple(
-            SeedRepository(RepoName(OWNER, one), Visibility.PRIVATE, roles, (), True)
+            SeedRepository(
+                RepoName(OWNER, one),
+                Visibility.PRIVATE,
+                roles,
+                (),
+                True,
+                default_branch=default_branch,
+            )
             for one in names
         ),
     )

@@ -10,8 +10,8 @@ from pathlib import Path
 
 from immutables import Map
 
-from bot.lab.sandbox.model.commits import MAIN
 from bot.lab.sandbox.model.git import Signature
+from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.system.files import replace_file
 from bot.vocabulary import RepoId
 
@@ -39,9 +39,9 @@ class Repositories:
     def path(self, repo: RepoId) -> Path:
         return self.folder.absolute() / f"{repo}.git"
 
-    def create(self, repo: RepoId) -> None:
+    def create(self, repo: RepoId, default_branch: str) -> None:
         self.path(repo).mkdir(parents=True)
-        self.run(repo, "init", "--bare", "--template=", f"--initial-branch={MAIN}")
+        self.run(repo, "init", "--bare", "--template=", f"--initial-branch={default_branch}")
         with (self.path(repo) / "config").open("a", encoding="utf-8") as config:
             config.write(_SETTINGS)
 
@@ -58,11 +58,13 @@ class Repositories:
         stream = b"".join(_import_stream(parent, files, by))
         return self.run(repo, "fast-import", "--quiet", "--force", given=stream).decode().strip()
 
-    def merge(self, repo: RepoId, base: str, head: str, by: Signature) -> str | None:
+    def merge(
+        self, repo: RepoId, base: str, head: str, by: Signature, *, squash: bool
+    ) -> str | None:
         tree = self._merged_tree(repo, base, head)
         if tree is None:
             return None
-        parents = f"tree {tree}\nparent {base}\nparent {head}\n"
+        parents = f"tree {tree}\nparent {base}\n" + ("" if squash else f"parent {head}\n")
         text = f"{parents}author {_identity(by)}\ncommitter {_identity(by)}\n\n{by.message}\n"
         data = b"commit %d\0%b" % (len(text.encode()), text.encode())
         sha = hashlib.sha1(data, usedforsecurity=False).hexdigest()
@@ -116,11 +118,15 @@ class Repositories:
         }
 
     def set_branches(self, repo: RepoId, tips: Mapping[str, str]) -> None:
-        """Git checks the name of any branch but the default one."""
-        if MAIN in tips:
-            self._write(repo, HEADS + MAIN, f"{tips[MAIN]}\n".encode())
-        others = (f"update {HEADS}{name} {sha}\n" for name, sha in tips.items() if name != MAIN)
-        if orders := "".join(others):
+        """Move these branches; ``NO_COMMIT`` deletes one. Git checks the name of each new branch."""
+        existing = self.branches(repo) if tips else {}
+        orders = ""
+        for name, sha in tips.items():
+            if name in existing and sha != NO_COMMIT:
+                self._write(repo, HEADS + name, f"{sha}\n".encode())
+            else:
+                orders += f"update {HEADS}{name} {sha}\n"
+        if orders:
             self.run(repo, "update-ref", "--stdin", given=orders.encode())
 
     def commits(self, repo: RepoId, sha: str, known: list[str]) -> Iterator[tuple[list[str], str]]:

@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import get_args
 
-from bot.lab.sandbox.model.commits import MAIN
 from bot.lab.sandbox.model.records import StateReason
 from bot.vocabulary import CommentId, IssueRef, Permission, RepoName, Visibility
 
@@ -26,6 +25,15 @@ class Push:
     number: int
     files: Texts = field(default_factory=dict)
     rebase: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class DeleteBranch:
+    """Deletes the branch of a pull request."""
+
+    by: str
+    repo: RepoName
+    number: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,7 +159,7 @@ class OpenPull:
     number: int | None = None
     files: Texts = field(default_factory=dict)
     fork: bool = False
-    base: str = MAIN
+    base: str | None = None
     head: str | None = None
     draft: bool = False
 
@@ -265,9 +273,12 @@ class ReopenIssue:
 
 @dataclass(frozen=True, slots=True)
 class MergePull:
+    """``squash``: the base gets the changes in one commit, and none of the branch's commits."""
+
     by: str
     repo: RepoName
     number: int
+    squash: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -474,7 +485,7 @@ ReactionAct = React | Unreact
 InstallationAct = (
     Install | ChooseRepositories | Suspend | Unsuspend | Uninstall | RenameAccount
 )  # fmt: skip
-PullAct = Push | MarkReady | QueuePull | RerunCheck | PressButton
+PullAct = Push | DeleteBranch | MarkReady | QueuePull | RerunCheck | PressButton
 CiAct = EndWorkflow | EndCheck | SetStatus
 CodeAct = PullAct | WriteFile | RequireCheck | CiAct
 Act = CodeAct | ItemAct | RelationAct | RepositoryAct | CommentAct | ReactionAct | InstallationAct

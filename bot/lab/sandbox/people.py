@@ -6,6 +6,7 @@ from dataclasses import replace
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes import (
     assignees,
+    branches,
     checks,
     code,
     comments,
@@ -80,6 +81,8 @@ def _on_pull(store: Store, user: User, pull: Issue, act: acts.PullAct, now: Inst
             return (code.rebase if act.rebase else code.push)(
                 store, by, pull, now, contents(act.files)
             )
+        case acts.DeleteBranch():
+            return branches.delete_head(store, by, pull, now)
         case acts.MarkReady():
             return code.mark_ready(store, by, pull, now)
         case acts.QueuePull():
@@ -241,7 +244,7 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
         case acts.ReopenIssue():
             return issues.reopen_item(store, by, item, now)
         case acts.MergePull():
-            return code.merge_pull(store, by, item, now)
+            return code.merge_pull(store, by, item, now, squash=act.squash)
         case acts.DeleteIssue():
             return issues.delete_item(store, by, item)
         case acts.TransferIssue():

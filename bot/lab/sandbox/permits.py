@@ -26,6 +26,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.Unblock: Permission.TRIAGE,
     acts.EditIssue: Permission.TRIAGE,
     acts.Push: Permission.WRITE,
+    acts.DeleteBranch: Permission.WRITE,
     acts.MarkReady: Permission.WRITE,
     acts.WriteFile: Permission.WRITE,
     acts.RerunCheck: Permission.WRITE,

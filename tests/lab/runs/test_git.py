@@ -8,7 +8,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.lab.runs.lab import OWNER, REVIEWER, TOKEN, Lab, run_lab
+from bot.lab.runs.lab import OWNER, REVIEWER, TOKEN, Lab, run_lab, shop
+from bot.lab.runs.push_rules import PushRules
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.vocabulary import RepoName
@@ -37,13 +38,11 @@ class Checkout:
         async with httpx.AsyncClient(trust_env=False, headers=headers) as client:
             return await client.request("POST" if body else "GET", url, json=body or None)
 
-    async def propose(self, branch: str, text: str, body: str = "") -> int:
-        await self.git("checkout", "-b", branch, "origin/main")
+    async def propose(self, branch: str, text: str, body: str = "", base: str = "main") -> int:
+        await self.git("checkout", "-b", branch, "origin/HEAD")
         await self.commit(text)
         await self.git("push", "origin", branch)
-        made = await self.api(
-            "/pulls", title=branch, body=body, head=branch, base="main", draft=True
-        )
+        made = await self.api("/pulls", title=branch, body=body, head=branch, base=base, draft=True)
         return int(made.json()["number"])
 
     async def commit(self, text: str) -> None:
@@ -111,3 +110,47 @@ async def test_git_needs_a_token_and_a_pull_request_a_branch(tmp_path: Path) -> 
         assert (
             await checkout.api("/pulls", title="x", head="none", base="main")
         ).status_code == 422
+
+
+async def test_a_squash_into_another_default_branch_leaves_no_commit_of_the_branch(
+    tmp_path: Path,
+) -> None:
+    async with run_lab(tmp_path, shop("api", default_branch="trunk")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        issue = lab.open("api", "Capitals")
+        number = await checkout.propose("work", "Abcde", f"Closes {issue}", "trunk")
+        lab.act(acts.MarkReady(REVIEWER, API, number))
+        lab.act(acts.MergePull(REVIEWER, API, number, squash=True))
+        lab.act(acts.DeleteBranch(REVIEWER, API, number))
+        await checkout.git("fetch", "--prune")
+
+        subjects = await checkout.git("log", "--remotes", "--format=%s")
+        assert subjects.splitlines() == ["Abcde (#2)", "Change list.txt", "Begin"]
+        assert (await checkout.api("")).json()["default_branch"] == "trunk"
+        assert lab.is_closed(issue)
+
+
+async def test_a_push_against_a_rule_is_refused_and_leaves_no_object(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str]
+) -> None:
+    refusals = {
+        "path: list.txt:3": PushRules(secrets=("K",)),
+        "GH001": PushRules(largest_file=11),
+        "GH007": PushRules(private_addresses=("marie@example.org",)),
+        "GH006": PushRules(protected_branches=("work",)),
+    }
+    async with run_lab(tmp_path) as lab:
+        checkout = await cloned(lab, tmp_path)
+        await checkout.commit("abKdef")
+        await checkout.commit("ab")
+
+        for words, lab.git.rules in refusals.items():
+            with pytest.raises(subprocess.CalledProcessError):
+                await checkout.git("push", "origin", "HEAD:work")
+            errors = capfd.readouterr().err
+            assert words in errors
+            assert "[remote rejected]" in errors
+
+        repo = lab.stage.world.store.names[API.folded()]
+        assert b"abKdef" not in lab.git.git.run(repo, "cat-file", "--batch-all-objects", "--batch")
+        await checkout.git("push", "origin", "HEAD:other")

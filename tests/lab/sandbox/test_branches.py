@@ -114,3 +114,26 @@ def test_the_api_refuses_a_pull_request_as_github_does(world: World) -> None:
         answer = anna.call("POST", PULLS, {"title": "New", "head": "topic", "base": "main"} | given)
         (error,) = json.loads(answer.body)["errors"]
         assert (answer.status, error.get("message") or error["field"]) == (422, told)
+
+
+def test_a_deleted_branch_closes_its_pull_requests_for_good(world: World) -> None:
+    world.act(acts.OpenPull("anna", WAZAA, "Upper", base=SIDE), START)
+    world.act(acts.DeleteBranch("anna", WAZAA, 30), START)
+
+    _, push, *pulls = payloads(world, START)
+    assert (push["deleted"], push["head_commit"]) == (True, None)
+    assert [(pull["number"], pull["action"]) for pull in pulls] == [(30, "closed"), (31, "closed")]
+    with pytest.raises(Refusal, match="has been deleted"):
+        world.act(acts.ReopenIssue("anna", WAZAA, 30), START)
+    world.act(acts.OpenPull("anna", WAZAA, "Anew", head=SIDE), START)
+    with pytest.raises(Refusal, match="force-pushed or recreated"):
+        world.act(acts.ReopenIssue("anna", WAZAA, 30), START)
+
+
+def test_a_branch_deleted_after_its_merge_passes_its_base_on(world: World, client: Client) -> None:
+    world.act(acts.OpenPull("anna", WAZAA, "Upper", base=SIDE), START)
+    world.act(acts.MergePull("anna", WAZAA, 30, squash=True), START)
+    world.act(acts.DeleteBranch("anna", WAZAA, 30), START)
+
+    upper = client.json("GET", f"{PULLS}/31")
+    assert (upper["state"], upper["base"]["ref"]) == ("open", "main")

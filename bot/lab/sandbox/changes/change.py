@@ -16,7 +16,7 @@ EffectKind = Literal[
     "sub-issue-added", "sub-issue-removed", "blocker-added", "blocker-removed",
     "reaction-created", "reaction-deleted",
     "label-created", "label-added", "label-removed", "assigned", "unassigned",
-    "commits-pushed", "marked-ready",
+    "commits-pushed", "branch-deleted", "marked-ready",
     "queued", "unqueued", "workflow-ended", "check-required", "check-not-required",
     "check-created", "check-updated", "check-rerequested", "checks-rerequested", "check-pressed",
     "status-created",

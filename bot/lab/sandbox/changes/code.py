@@ -10,12 +10,12 @@ from bot.lab.sandbox.changes.issues import close_item
 from bot.lab.sandbox.changes.tell import about, about_item
 from bot.lab.sandbox.markup import prose
 from bot.lab.sandbox.model.commits import (
-    MAIN,
     Draft,
     Files,
     ancestry,
     changes,
     commit,
+    is_default,
     parting,
     tip,
     tip_of,
@@ -112,9 +112,10 @@ def write_files(store: Store, by: By, repo: Repository, now: Instant, files: Fil
     """One commit on the default branch."""
     before = tip(store, repo.id)
     message = f"Change {', '.join(files)}"
-    draft = Draft(repo.id, before, MAIN, f"{before}/{MAIN}", files, message)
+    name = repo.default_branch
+    draft = Draft(repo.id, before, name, f"{before}/{name}", files, message)
     store, made = commit(store, Stamp(by.user, now), draft)
-    store, happenings = _moved(store, Ref(repo.id, MAIN), made)
+    store, happenings = _moved(store, Ref(repo.id, name), made)
     login = store.users[by.user].login
     effect = Effect("commits-pushed", repo.id, repo.id, None, made.sha, login)
     return Change(store, effect, happenings)
@@ -148,31 +149,43 @@ def rebase(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Cha
     )
 
 
-def merge_pull(store: Store, by: By, item: Issue, now: Instant) -> Change:
+def merge_pull(store: Store, by: By, item: Issue, now: Instant, *, squash: bool = False) -> Change:
     """The base gets what the pull request changes, in one commit."""
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:
         raise invalid("PullRequest", "state")
     check_mergeable(store, branch_of(item))
-    made = _merge_commit(store, Stamp(by.user, now), item)
+    made = _merge_commit(store, Stamp(by.user, now), item, squash=squash)
     store, happenings = merged(store, made.author, item, made)
     login = store.users[by.user].login
     effect = Effect("issue-merged", item.id, item.at.repo, item.at.number, "", login)
     return Change(store, effect, happenings)
 
 
-def _merge_commit(store: Store, stamp: Stamp, item: Issue) -> Commit:
+def _name_squash(store: Store, item: Issue) -> str:
+    """Return GitHub's default subject: that of the only commit, or else the title of the pull request."""
+    branch = branch_of(item)
+    commits = ancestry(store, branch.head) - ancestry(store, branch.base)
+    subject = store.commits[branch.head].message.partition("\n")[0]
+    return f"{subject if len(commits) == 1 else item.title} (#{item.at.number})"
+
+
+def _merge_commit(store: Store, stamp: Stamp, item: Issue, *, squash: bool) -> Commit:
     """Raises Refusal(405) if real git finds a conflict."""
     repo, branch, message = item.at.repo, branch_of(item), f"Merge pull request #{item.at.number}"
+    if squash:
+        message = _name_squash(store, item)
     into, parent = branch.into, tip_of(store, Ref(repo, branch.into))
     if store.git is None or parent is None:
         draft = Draft(repo, parent, into, f"{parent}/{into}", brought(store, item), message)
         return commit(store, stamp, draft)[1]
     signed = Signature(store.users[stamp.by].login, stamp.at, message)
-    sha = store.git.merge(repo, parent, branch.head, signed)
+    sha = store.git.merge(repo, parent, branch.head, signed, squash=squash)
     if sha is None:
         raise Refusal(405, "Pull Request has merge conflicts")
     files = store.git.files(repo, sha)
-    return Commit(sha, parent, repo, into, files, message, stamp, merges=branch.head)
+    return Commit(
+        sha, parent, repo, into, files, message, stamp, merges=None if squash else branch.head
+    )
 
 
 def merged(
@@ -180,7 +193,7 @@ def merged(
 ) -> tuple[Store, tuple[Happening, ...]]:
     """The base goes on to ``made``, which has the files of the pull request."""
     base, now = Ref(item.at.repo, branch_of(item).into), stamp.at
-    carriers = () if base.name == MAIN else store.open_from(base)
+    carriers = () if is_default(store, base) else store.open_from(base)
     made = replace(made, branch=base.name, pull=(*carriers, item)[0].at)
     after = replace(
         item, open=False, closed_at=now, closed_by=stamp.by, merged_at=now, updated_at=now,
@@ -189,7 +202,7 @@ def merged(
     store = replace(store, commits=store.commits.set(made.sha, made)).with_issue(after)
     happenings = about_item(store, after, "closed", stamp.by)
     store, pushed = _moved(store, base, made)
-    store, closed = close_named(store, stamp, after) if base.name == MAIN else (store, ())
+    store, closed = close_named(store, stamp, after) if is_default(store, base) else (store, ())
     return store, (*happenings, *pushed, *closed)
 
 

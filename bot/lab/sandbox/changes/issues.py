@@ -4,7 +4,7 @@ from dataclasses import dataclass, field, replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind
 from bot.lab.sandbox.changes.tell import about, about_item
-from bot.lab.sandbox.model.branches import NewBranch, aimed, with_branch
+from bot.lab.sandbox.model.branches import NewBranch, aimed, check_reopening, with_branch
 from bot.lab.sandbox.model.records import BODY_LIMIT, Issue, Repository, StateReason
 from bot.lab.sandbox.model.refusal import invalid, unfit
 from bot.lab.sandbox.model.store import Store
@@ -117,6 +117,7 @@ def reopen_item(store: Store, by: By, item: Issue, now: Instant) -> Change:
         item, open=True, reason=state_reason, closed_at=None, closed_by=None, updated_at=now
     )
     if item.branch is not None:
+        check_reopening(store, item.branch)
         after = replace(after, branch=aimed(store, item, item.branch, item.branch.into))
     store = store.with_issue(after)
     return Change(store, effect, about_item(store, after, "reopened", by.user))

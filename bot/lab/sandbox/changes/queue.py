@@ -6,7 +6,7 @@ from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happe
 from bot.lab.sandbox.changes.code import brought, merged
 from bot.lab.sandbox.changes.tell import about
 from bot.lab.sandbox.model.check_records import Queued
-from bot.lab.sandbox.model.commits import MAIN, Draft, commit, tip
+from bot.lab.sandbox.model.commits import Draft, commit, tip
 from bot.lab.sandbox.model.merging import check_mergeable, missing
 from bot.lab.sandbox.model.records import Issue, Stamp
 from bot.lab.sandbox.model.refusal import invalid, unfit
@@ -28,8 +28,9 @@ def add(store: Store, by: By, item: Issue) -> Change:
     queue, head = store.queues.get(item.at.repo, ()), branch_of(item).head
     if not item.open or any(one.pull == item.at for one in queue):
         raise invalid("PullRequest", "state")
-    if branch_of(item).into != MAIN:
-        raise unfit("PullRequest", f"Only {MAIN} has a merge queue")
+    default = store.default_branch(item.at.repo)
+    if branch_of(item).into != default:
+        raise unfit("PullRequest", f"Only {default} has a merge queue")
     check_mergeable(store, branch_of(item))
     return _changed(store, by, item, (*queue, Queued(item.at, head, by.user)))
 
@@ -64,7 +65,7 @@ def _settled(store: Store, repo: RepoId, now: Instant) -> tuple[Store, tuple[Hap
     base = tip(store, repo)
     for one in store.queues[repo]:
         item = store.issues.get(one.pull)
-        if item is None or not _stays(one, item):
+        if item is None or not _stays(one, item, store.default_branch(repo)):
             happenings += _happenings(store, one, "destroyed", "dequeued")
             continue
         if one.base != base:
@@ -84,13 +85,13 @@ def _settled(store: Store, repo: RepoId, now: Instant) -> tuple[Store, tuple[Hap
     return replace(store, queues=store.queues.set(repo, tuple(kept))), happenings
 
 
-def _stays(one: Queued, item: Issue) -> bool:
+def _stays(one: Queued, item: Issue, default: str) -> bool:
     branch = branch_of(item)
-    return item.open and not one.given_up and (branch.head, branch.into) == (one.head, MAIN)
+    return item.open and not one.given_up and (branch.head, branch.into) == (one.head, default)
 
 
 def _built(store: Store, one: Queued, item: Issue, base: str, now: Instant) -> tuple[Store, Queued]:
-    name = f"gh-readonly-queue/{MAIN}/pr-{item.at.number}-{base}"
+    name = f"gh-readonly-queue/{branch_of(item).into}/pr-{item.at.number}-{base}"
     message = f"Merge pull request #{item.at.number}"
     draft = Draft(item.at.repo, base, name, f"{one.head}/{name}", brought(store, item), message)
     store, made = commit(store, Stamp(one.by, now), draft)
@@ -102,13 +103,13 @@ def _happenings(store: Store, one: Queued, action: str, reason: str = "") -> tup
     made = store.commits.get(one.group)
     if made is None:
         return ()
+    repo = store.repositories[one.pull.repo]
     group = {
         "head_sha": one.group,
-        "head_ref": f"refs/heads/gh-readonly-queue/{MAIN}/pr-{one.pull.number}-{one.base}",
+        "head_ref": f"refs/heads/gh-readonly-queue/{repo.default_branch}/pr-{one.pull.number}-{one.base}",
         "base_sha": one.base,
-        "base_ref": f"refs/heads/{MAIN}",
+        "base_ref": f"refs/heads/{repo.default_branch}",
         "head_commit": commit_shape(store, made),
     }
     payload = {"merge_group": group} | ({"reason": reason} if reason else {})
-    repo = store.repositories[one.pull.repo]
     return about(store, repo, ("merge_group", action), one.by, payload)

@@ -207,7 +207,7 @@ def list_runs(call: Call) -> Outcome:
         one
         for one in sorted(store.workflows.values(), key=lambda one: -one.id)
         if one.repo == call.repo.id
-        and query.get("branch") in (None, branch_name(store, one.head_sha))
+        and query.get("branch") in (None, branch_name(store, one.repo, one.head_sha))
         and query.get("event") in (None, one.event)
         and query.get("head_sha") in (None, one.head_sha)
         and query.get("status") in (None, "completed", one.conclusion)

@@ -5,7 +5,7 @@ from typing import Literal
 from urllib.parse import quote
 
 from bot.lab.sandbox.call import Call, Outcome
-from bot.lab.sandbox.model.commits import MAIN, blob, found, sha_of
+from bot.lab.sandbox.model.commits import blob, found, sha_of
 from bot.lab.sandbox.model.records import Commit
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.shapes.json import Json
@@ -17,7 +17,7 @@ MOST_BYTES = 1_048_576
 
 def show(call: Call) -> Outcome:
     """A file, or the list of what is in a folder."""
-    ref, path = call.query.get("ref", MAIN), call.args["path"].strip("/")
+    ref, path = call.query.get("ref", call.repo.default_branch), call.args["path"].strip("/")
     commit = found(call.listed, call.repo, ref)
     if commit is None:
         raise Refusal(404, f"No commit found for the ref {ref}")

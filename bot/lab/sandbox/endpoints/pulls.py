@@ -3,7 +3,7 @@
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes.code import merge_pull
 from bot.lab.sandbox.endpoints.issues import pull_at
-from bot.lab.sandbox.model.commits import MAIN, found
+from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.merging import check_plan
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.paging import paged
@@ -22,7 +22,8 @@ def merge(call: Call) -> Outcome:
         raise Refusal(405, "Pull Request is not mergeable")
     if wanted is not None and wanted != branch_of(pull).head:
         raise Refusal(409, "Head branch was modified. Review and try the merge again.")
-    made = merge_pull(call.store, call.by, pull, call.now)
+    squash = call.body.get("merge_method") == "squash"
+    made = merge_pull(call.store, call.by, pull, call.now, squash=squash)
     sha = branch_of(made.store.issues[pull.at]).merged
     return changed(
         made, 200, {"sha": sha, "merged": True, "message": "Pull Request successfully merged"}
@@ -33,7 +34,7 @@ def list_rules(call: Call) -> Outcome:
     """One ruleset for the default branch holds all required checks. Another branch has no rules."""
     check_plan(call.store, call.repo.id)
     required = call.store.required.get(call.repo.id, ())
-    if not required or call.args["branch"] != MAIN:
+    if not required or call.args["branch"] != call.repo.default_branch:
         return Outcome(200, [])
     rule = {
         "type": "required_status_checks",

@@ -3,7 +3,15 @@
 import re
 from dataclasses import dataclass, field, replace
 
-from bot.lab.sandbox.model.commits import MAIN, Draft, Files, commit, parting, tip_of
+from bot.lab.sandbox.model.commits import (
+    Draft,
+    Files,
+    ancestry,
+    commit,
+    is_default,
+    parting,
+    tip_of,
+)
 from bot.lab.sandbox.model.records import Branch, Issue, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid, unfit
 from bot.lab.sandbox.model.store import Store
@@ -18,7 +26,7 @@ class NewBranch:
 
     files: Files = field(default_factory=dict)
     head: str | None = None
-    base: str = MAIN
+    base: str | None = None
     fork: UserId | None = None
     draft: bool = False
 
@@ -29,7 +37,8 @@ def with_branch(store: Store, pull: Issue, new: NewBranch) -> tuple[Store, Issue
     if not isinstance(name, str) or _NO_NAME.search(name):
         raise invalid("PullRequest", "head")
     ref = Ref(pull.at.repo, name, new.fork)
-    base, head = base_for(store, pull, ref, new.base), tip_of(store, ref)
+    into = store.default_branch(ref.repo) if new.base is None else new.base
+    base, head = base_for(store, pull, ref, into), tip_of(store, ref)
     if head is None and store.git is not None and not new.files:
         raise invalid("PullRequest", "head")
     if head is None:
@@ -42,11 +51,11 @@ def with_branch(store: Store, pull: Issue, new: NewBranch) -> tuple[Store, Issue
         raise unfit("PullRequest", f"The branch {name} exists: push the files to it")
     else:
         base = parting(store, head, base)
-        if ref != Ref(ref.repo, MAIN):
+        if not is_default(store, ref):
             known = replace(store.commits[head], pull=pull.at)
             store = replace(store, commits=store.commits.set(head, known))
     proposed = store.proposed.set(ref, (*store.proposed.get(ref, ()), pull.at))
-    branch = Branch(ref, new.base, head, base, draft=new.draft)
+    branch = Branch(ref, into, head, base, draft=new.draft)
     return replace(store, proposed=proposed), replace(pull, branch=branch)
 
 
@@ -55,6 +64,14 @@ def aimed(store: Store, pull: Issue, branch: Branch, into: str) -> Branch:
     base = base_for(store, pull, branch.ref, into)
     head = tip_of(store, branch.ref) or branch.head
     return replace(branch, into=into, head=head, base=parting(store, head, base))
+
+
+def check_reopening(store: Store, branch: Branch) -> None:
+    """Raise Refusal(422) unless the branch still has the commit at which its pull request was closed."""
+    head = tip_of(store, branch.ref)
+    if head is None or branch.head not in ancestry(store, head):
+        fate = "has been deleted" if head is None else "was force-pushed or recreated"
+        raise unfit("PullRequest", f"state cannot be changed. The {branch.ref.name} branch {fate}.")
 
 
 def base_for(store: Store, pull: Issue, head: Ref, into: str) -> str:

@@ -1,4 +1,4 @@
-"""Commits and their files. Each repository has the default branch ``main``; pull requests bring the others."""
+"""Commits and their files. Each repository begins with its default branch; pull requests bring the others."""
 
 import hashlib
 from collections.abc import Iterator, Mapping
@@ -13,7 +13,6 @@ from bot.lab.sandbox.model.refusal import unfit
 from bot.lab.sandbox.model.store import Store
 from bot.vocabulary import IssueId, RepoId
 
-MAIN = "main"
 Files = Mapping[str, bytes | None]
 """New contents by path; None removes a file."""
 Status = Literal["added", "modified", "removed"]
@@ -62,12 +61,17 @@ def blob(content: bytes) -> str:
 
 def tip(store: Store, repo: RepoId) -> str:
     """The newest commit of the default branch. That of a new repository is empty."""
-    return store.tips.get(Ref(repo, MAIN)) or sha_of(f"{repo}/{MAIN}")
+    name = store.default_branch(repo)
+    return store.tips.get(Ref(repo, name)) or sha_of(f"{repo}/{name}")
 
 
 def tip_of(store: Store, ref: Ref) -> str | None:
     """The newest commit of a branch; None if there is no such branch."""
-    return tip(store, ref.repo) if ref == Ref(ref.repo, MAIN) else store.tips.get(ref)
+    return tip(store, ref.repo) if is_default(store, ref) else store.tips.get(ref)
+
+
+def is_default(store: Store, ref: Ref) -> bool:
+    return ref == Ref(ref.repo, store.default_branch(ref.repo))
 
 
 def parting(store: Store, head: str, base: str) -> str:
@@ -96,9 +100,15 @@ def _parents(store: Store, sha: str) -> Iterator[str]:
 def found(store: Store, repo: Repository, ref: str) -> Commit | None:
     """The commit that a SHA or the name of a branch means; None if the repository does not have it."""
     ref = ref.removeprefix("refs/").removeprefix("heads/")
-    if ref in (MAIN, tip(store, repo.id)):
+    if ref in (repo.default_branch, tip(store, repo.id)):
         empty = Commit(
-            tip(store, repo.id), None, repo.id, MAIN, Map(), "", Stamp(repo.owner, repo.created_at)
+            tip(store, repo.id),
+            None,
+            repo.id,
+            repo.default_branch,
+            Map(),
+            "",
+            Stamp(repo.owner, repo.created_at),
         )
         return store.commits.get(empty.sha, empty)
     known = store.commits.get(store.tips.get(Ref(repo.id, ref), ref))

@@ -24,8 +24,10 @@ class Git(Protocol):
     ) -> str:
         """The id of a commit that changes these files."""
 
-    def merge(self, repo: RepoId, base: str, head: str, by: Signature) -> str | None:
-        """The id of a merge commit; ``None`` if there are conflicts."""
+    def merge(
+        self, repo: RepoId, base: str, head: str, by: Signature, *, squash: bool
+    ) -> str | None:
+        """The id of a merge commit; ``None`` if there are conflicts. A squash has only ``base`` as its parent."""
 
     def conflicts(self, repo: RepoId, base: str, head: str) -> bool: ...
 

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from bot.lab.sandbox.model.check_records import CheckRun, Required
-from bot.lab.sandbox.model.commits import MAIN, changes, tip_of
+from bot.lab.sandbox.model.commits import changes, tip_of
 from bot.lab.sandbox.model.records import Branch, Ref
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
@@ -69,7 +69,8 @@ def _why(run: CheckRun) -> Why | None:
 
 def missing_on(store: Store, branch: Branch) -> tuple[Missing, ...]:
     """Only the default branch requires checks."""
-    return missing(store, branch.ref.repo, branch.head) if branch.into == MAIN else ()
+    repo = branch.ref.repo
+    return missing(store, repo, branch.head) if branch.into == store.default_branch(repo) else ()
 
 
 def conflicts(store: Store, branch: Branch) -> bool:

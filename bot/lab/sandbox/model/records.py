@@ -26,6 +26,8 @@ VERDICTS = ("commented", "approved", "changes_requested")
 Access = Literal["read", "write", "admin"]
 Permissions = Mapping[str, Access]
 
+MAIN = "main"
+"""The default branch of a repository, unless its story names another."""
 BODY_LIMIT = 65_536
 """The most characters that GitHub accepts in a body."""
 
@@ -60,6 +62,7 @@ class Repository:
     fork: bool = False
     topics: tuple[str, ...] = ()
     description: str | None = None
+    default_branch: str = MAIN
 
 
 @dataclass(frozen=True, slots=True)

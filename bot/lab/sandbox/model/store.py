@@ -218,6 +218,9 @@ class Store:
     def issues_in(self, repo: RepoId) -> Iterator[Issue]:
         return (issue for at, issue in self.issues.items() if at.repo == repo)
 
+    def default_branch(self, repo: RepoId) -> str:
+        return self.repositories[repo].default_branch
+
     def open_from(self, ref: Ref) -> tuple[Issue, ...]:
         """The open pull requests that have this branch as their head."""
         pulls = (self.issues.get(at) for at in self.proposed.get(ref, ()))

@@ -4,7 +4,7 @@ from dataclasses import asdict
 from urllib.parse import quote
 
 from bot.lab.sandbox.model.check_records import Annotation, CheckRun, CommitStatus
-from bot.lab.sandbox.model.commits import MAIN, tip
+from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Commit, Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.app import integration_in_a_thread
@@ -15,6 +15,7 @@ from bot.lab.sandbox.shapes.pull import brief_pull
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id
+from bot.vocabulary import RepoId
 
 ACTIONS = 15_368
 """The id of GitHub Actions, which owns the checks of workflows."""
@@ -36,9 +37,9 @@ def pulls_of(store: Store, sha: str) -> list[Json]:
     return [brief_pull(store, one) for one in store.open_from(pull.branch.ref)]
 
 
-def branch_name(store: Store, sha: str) -> str | None:
+def branch_name(store: Store, repo: RepoId, sha: str) -> str | None:
     made = store.commits.get(sha)
-    return MAIN if made is None else made.branch
+    return store.default_branch(repo) if made is None else made.branch
 
 
 def _app(store: Store, number: int) -> Json:
@@ -101,7 +102,7 @@ def _suite(store: Store, one: CheckRun) -> Json:
     return {
         "id": suite_id(one),
         "node_id": node_id("CS", suite_id(one)),
-        "head_branch": branch_name(store, one.head_sha),
+        "head_branch": branch_name(store, one.repo, one.head_sha),
         "head_sha": one.head_sha,
         "status": "completed" if done else "in_progress",
         "conclusion": _worst(runs) if done else None,
@@ -177,7 +178,7 @@ def status_in_webhook(store: Store, status: CommitStatus) -> Json:
         "commit": rest_commit(store, repo, sha),
         "branches": [
             {"name": name, "commit": {"sha": sha, "url": url}, "protected": False}
-            for name, at in sorted((tips | {MAIN: tip(store, repo.id)}).items())
+            for name, at in sorted((tips | {repo.default_branch: tip(store, repo.id)}).items())
             if at == sha
         ],
     }

@@ -1,6 +1,6 @@
 """Commits in webhooks."""
 
-from bot.lab.sandbox.model.commits import changes, sha_of
+from bot.lab.sandbox.model.commits import ancestry, changes, sha_of
 from bot.lab.sandbox.model.records import Commit, Repository
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
@@ -37,12 +37,24 @@ def push(store: Store, ref: str, before: str | None, one: Commit) -> Json:
         "after": one.sha,
         "created": before is None,
         "deleted": False,
-        "forced": False,
+        "forced": before not in (None, one.parent) and before not in ancestry(store, one.sha),
         "base_ref": None,
         "compare": f"{page}/compare/{(before or NO_COMMIT)[:12]}...{one.sha[:12]}",
         "commits": [shown],
         "head_commit": shown,
         "pusher": shown["author"],
+    }
+
+
+def describe_deletion(store: Store, ref: str, last: Commit) -> Json:
+    """Return the payload of ``push`` for a branch that was deleted at the commit ``last``."""
+    page = web_url(store, store.repositories[last.repo])
+    return push(store, ref, last.sha, last) | {
+        "after": NO_COMMIT,
+        "deleted": True,
+        "compare": f"{page}/compare/{last.sha[:12]}...{NO_COMMIT[:12]}",
+        "commits": [],
+        "head_commit": None,
     }
 
 

@@ -88,7 +88,7 @@ def repository(store: Store, repo: Repository) -> Json:
         "archived": repo.archived,
         "disabled": False,
         "has_issues": True,
-        "default_branch": "main",
+        "default_branch": repo.default_branch,
         "topics": list(repo.topics),
         "is_template": False,
         "web_commit_signoff_required": False,

@@ -36,7 +36,7 @@ def workflow_run(store: Store, one: WorkflowRun) -> Json:
         "id": one.id,
         "name": one.name,
         "node_id": node_id("WFR", one.id),
-        "head_branch": branch_name(store, one.head_sha),
+        "head_branch": branch_name(store, one.repo, one.head_sha),
         "head_sha": one.head_sha,
         "path": _path(one),
         "display_title": one.name,

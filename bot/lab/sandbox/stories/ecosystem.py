@@ -6,7 +6,7 @@ This file only parses it. ``seed.py`` finds names that do not fit together.
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from bot.lab.sandbox.model.commits import MAIN
+from bot.lab.sandbox.model.records import MAIN
 from bot.lab.sandbox.stories.table import Table, each
 from bot.vocabulary import ROLES, Instant, Permission, RepoName, Visibility
 
@@ -32,7 +32,7 @@ class SeedItem:
     pull: bool
     opened: Instant | None = None
     closed: Instant | None = None
-    base: str = MAIN
+    base: str | None = None
     head: str | None = None
     fork: bool = False
     merged: bool = False
@@ -53,6 +53,7 @@ class SeedRepository:
     archived: bool = False
     topics: tuple[str, ...] = ()
     description: str | None = None
+    default_branch: str = MAIN
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +112,7 @@ def _user(login: str, one: Table) -> SeedUser:
 
 def _repository(name: str, one: Table) -> SeedRepository:
     optional = ("roles", "issues", "installed", "fork", "archived", "topics", "description")
-    one.allow(("visibility",), optional)
+    one.allow(("visibility",), (*optional, "default-branch"))
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
         raise one.entry.mistake(f"{name} is not owner/name")
@@ -126,6 +127,7 @@ def _repository(name: str, one: Table) -> SeedRepository:
         archived=one.flag("archived", default=False),
         topics=tuple(row.text() for row in one["topics"].rows("[backend]")),
         description=one.maybe("description"),
+        default_branch=one.maybe("default-branch") or MAIN,
     )
 
 
@@ -154,7 +156,7 @@ def _item(one: Table) -> SeedItem:
     return SeedItem(
         one.whole("number"), one.text("by"), one.text("title"), body, pull,
         opened, _after(opened, one, end) if end in one else None,
-        one.maybe("base") or MAIN, one.maybe("head"), one.flag("fork", default=False),
+        one.maybe("base"), one.maybe("head"), one.flag("fork", default=False),
         merged="merged" in one,
         completed=one.flag("completed", default=True),
         labels=tuple(row.text() for row in one["labels"].rows("[bug]")),

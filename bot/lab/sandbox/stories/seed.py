@@ -100,7 +100,7 @@ def _with_repository(store: Store, one: SeedRepository, born: Instant) -> Store:
     store, fresh = store.fresh()
     owner = _known(store, one.name.owner)
     repo = Repository(RepoId(fresh), owner.id, one.name.name, one.visibility, born)
-    repo = replace(repo, archived=one.archived, fork=one.fork)
+    repo = replace(repo, archived=one.archived, fork=one.fork, default_branch=one.default_branch)
     repo = replace(repo, topics=one.topics, description=one.description)
     store = store.with_repository(repo)
     roles = store.roles

@@ -1,10 +1,10 @@
-"""What pages show of checks and branches: whether a pull request can be merged, and what ``main`` requires."""
+"""What pages show of checks and branches: whether a pull request can be merged, and what is required."""
 
 from collections import Counter
 from dataclasses import dataclass
 
 from bot.lab.sandbox.model.check_records import CONCLUSIONS, CheckRun, CommitStatus, Required
-from bot.lab.sandbox.model.commits import MAIN, found
+from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.merging import PASSED, missing_on, required_in
 from bot.lab.sandbox.model.records import Issue, Repository
 from bot.lab.sandbox.model.store import Store
@@ -56,7 +56,7 @@ class Branch:
 
 
 def branch_of(store: Store, repo: Repository) -> Branch:
-    commit = found(store, repo, MAIN)
+    commit = found(store, repo, repo.default_branch)
     files = {} if commit is None else dict(commit.files)
     items = sorted(store.issues_in(repo.id), key=lambda item: item.at.number)
     names = {run.name for run in store.checks.values() if run.repo == repo.id}
@@ -75,7 +75,11 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
     if pull.branch is None:
         return None
     sha, repo = pull.branch.head, pull.at.repo
-    required = {one.check for one in required_in(store, repo) if pull.branch.into == MAIN}
+    required = {
+        one.check
+        for one in required_in(store, repo)
+        if pull.branch.into == store.default_branch(repo)
+    }
     lacking = missing_on(store, pull.branch)
     rows = [_row(run, run.name in required) for run in store.checks_of(sha)]
     rows += [_status_row(status, required) for status in store.statuses_of(sha)]
