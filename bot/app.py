@@ -274,7 +274,9 @@ class Bot:
             MessagingHandlers(messaging),
             OperatorActs(self.replica, self._ports, self.settings.pages, self._report),
         )
-        self.operations = OperationRunner(parts, access, self._ports, self.claims.renew)
+        self.operations = OperationRunner(
+            parts, access, self._ports, self.claims.renew, self.runs.reports.get_fingerprints
+        )
 
     def _connect_clock(self) -> None:
         if (clock := self.clock) is not None:

@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from bot.api.caller import caller_of, claims_of
+from bot.api.masking import mask_incoming
 from bot.api.operation import Operation, Params, Parts, Result, Right
 from bot.errors import Outage, UserMistake
 from bot.messaging.access import Access
@@ -20,6 +21,7 @@ from bot.record.text import Place, Text, salted
 from bot.replica import Replica
 from bot.state.feature_tables.claims import Claim
 from bot.system.tasks import wait_for
+from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import IssueId
 
 POLL = 0.02
@@ -29,12 +31,16 @@ CLAIM_OVER = "the claim of your issue has ended, and with it this token: stop wo
 
 @dataclass(frozen=True, slots=True)
 class OperationRunner:
-    """``renew`` gets the claims of whoever calls a tool: each call is a sign of life."""
+    """``renew`` gets the claims of whoever calls a tool: each call is a sign of life.
+
+    ``fingerprints`` returns those of the secrets of the runner that works on an issue.
+    """
 
     parts: Parts
     access: Access
     ports: Ports
     renew: Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
+    fingerprints: Callable[[IssueId], Sequence[Fingerprint]]
 
     async def run(
         self, operation: Operation[Params, Result], grant: Grant, params: Params
@@ -66,7 +72,8 @@ class OperationRunner:
         caller = await caller_of(grant, self.access, self.ports)
         if grant.only not in caller.claims():
             raise UserMistake(CLAIM_OVER)
-        return await operation.handler(self.parts)(caller, params)
+        masked = mask_incoming(params, self.fingerprints(grant.only))
+        return await operation.handler(self.parts)(caller, masked)
 
 
 @dataclass(frozen=True, slots=True)

@@ -75,6 +75,7 @@ class Attempt:
         self.job, self.activity, self.began = job, "preparing", time.monotonic()
         self.progress = supervise.Progress(self._started)
         self._resize = resize
+        self._secrets = parts.secrets(job)
         self._parts, self._slot, self._files = parts, slot, parts.folder.issue(job.item)
         self._seconds_before, self._dollars_before = _used(job, self._files.read())
         self._stage: Stage = "prepare"
@@ -126,10 +127,11 @@ class Attempt:
         self._report(Event(event="ended", ending=result.ending, detail=detail))
 
     def _output(self) -> str:
-        return end_of(self._files.log, runs.OUTPUT_SIZE)
+        return self._secrets.mask(end_of(self._files.log, runs.OUTPUT_SIZE))
 
     def _report(self, event: Event) -> None:
         job = self.job
+        event = replace(event, detail=self._secrets.mask(event.detail))
         self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
 
     def _started(self) -> None:
@@ -170,6 +172,7 @@ class Attempt:
             self.seconds,
             self.dollars or None,
             self._output(),
+            self._secrets.take_fingerprints() if self.job.takes_fingerprints else (),
         )
         alive, spent = progress.alive, progress.dollars or 0
         answer = await (bot.insist if insist else bot.call)(BEAT, beat)
@@ -203,6 +206,7 @@ class Attempt:
                 with suppress(OSError), closing(Log(self._files.log)) as log:
                     log.add(f"=== attempt {self.job.attempt}")
                 result = await self._outcome()
+                result = result._replace(detail=self._secrets.mask(result.detail))
                 with suppress(
                     OSError
                 ):  # it must not hide a pull request, and the next stage reports it
@@ -282,6 +286,7 @@ class Attempt:
 
     async def _work(self, workspace: Workspace, prompt: str) -> Result:
         """The exit code only explains a failure."""
+        await self._check_claim()  # its beat brings the fingerprints before the agent's first call
         self._begin("agent", "working")
         ended = await supervise.run_agent(self._launch(workspace), prompt, self.progress)
         if self._stop.done():

@@ -6,8 +6,9 @@ A finding stops a push, so placeholders, examples and ordinary settings must not
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
 from urllib.parse import quote, unquote
+
+from bot.text.fingerprints import Fingerprint, take_fingerprints
 
 MASK = "***"
 SHORTEST = 8
@@ -104,8 +105,8 @@ class Secrets:
         """Return the given values and the keys of well-known forms that occur in ``text``."""
         return self.find_known(text) | {match[0] for match in _match_forms(text)}
 
-    def mask(self, text: str) -> str:
-        """Replace each secret with ``***``. Secrets that overlap become one."""
+    def mask(self, text: str, replacement: str = MASK) -> str:
+        """Replace each secret. Secrets that overlap become one."""
         spans = [match.span() for match in _match_forms(text)]
         for value in self.find_known(text):
             spans += (match.span() for match in re.finditer(re.escape(value), text))
@@ -115,19 +116,11 @@ class Secrets:
             if start >= position:
                 kept.append(text[position:start])
             position = max(position, end)
-        return MASK.join([*kept, text[position:]])
+        return replacement.join([*kept, text[position:]])
 
-    def mask_json(self, value: Any) -> Any:
-        """Mask each string among the values of parsed JSON."""
-        match value:
-            case str():
-                return self.mask(value)
-            case dict():
-                return {name: self.mask_json(member) for name, member in value.items()}
-            case list() | tuple():
-                return [self.mask_json(member) for member in value]
-            case _:
-                return value
+    def take_fingerprints(self) -> tuple[Fingerprint, ...]:
+        """Return what the bot may be told of the values."""
+        return take_fingerprints(self._values)
 
 
 def read_secrets(variables: Mapping[str, str]) -> Iterator[str]:
@@ -151,9 +144,11 @@ def _is_secret_name(name: str) -> bool:
 def _split_secret(value: str) -> Iterator[str]:
     """Yield the value, each line of a key, each key of a list, and what follows ``Bearer`` or ``user:``."""
     value = value.strip().strip("\"'")
+    if _is_ordinary(value):
+        return
     yield value
     for line in map(str.strip, value.replace("\\n", "\n").splitlines()):
-        if _is_ordinary(value) or _NO_PART_OF_KEY.match(line):
+        if _NO_PART_OF_KEY.match(line):
             continue
         yield line
         if re.fullmatch(r"[\w,-]+", line):

@@ -72,4 +72,4 @@ async def _forward(
         raise UserMistake(TOO_LARGE)
     async with aclosing(remote.client(environment)) as bot:
         bot.seconds = max(bot.seconds, TOOL_DEADLINE / 1000)
-        return await bot.call(tool, arguments)
+        return await bot.call(tool, remote.mask_in_run(arguments, environment))

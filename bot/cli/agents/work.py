@@ -82,7 +82,7 @@ def _is_operator(environment: Mapping[str, str]) -> bool:
 def _asked(environment: Mapping[str, str], tool: Operation[Any, Result], asked: object) -> Result:
     """The bot's answer; for ``ready`` after a scan, that of the data folder."""
     try:
-        return remote.request(environment, tool, asked)
+        return remote.request(environment, tool, remote.mask_in_run(asked, environment))
     except Outage:
         from bot.cli.client.ledger import is_scanned, opened  # noqa: PLC0415
 

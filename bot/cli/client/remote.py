@@ -56,6 +56,15 @@ def with_long_deadline(environment: Mapping[str, str]) -> Mapping[str, str]:
     return {"ECOS_REQUEST_DEADLINE": "60", **environment}
 
 
+def mask_in_run(params: Params, environment: Mapping[str, str]) -> Params:
+    """Mask the secrets in a call if ``ecos run`` started this agent."""
+    if "ECOS_CLAIM" not in environment:
+        return params
+    from bot.api.masking import mask_outgoing  # noqa: PLC0415
+
+    return mask_outgoing(params, environment)
+
+
 def request(
     environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
 ) -> Result:

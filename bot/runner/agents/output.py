@@ -100,7 +100,10 @@ class Events(Reader):
         if not self._is_part(event):
             return "\n".join(filter(None, (self.rest(), words))) or None
         whole, _, self._words = (self._words + words).rpartition("\n")
-        return whole or (self.rest() if len(self._words) > 2_000 else None)
+        if not whole and len(self._words) > 2_000:
+            whole, _, self._words = self._words.rpartition(" ")  # half a key would not be masked
+            return whole or self.rest()
+        return whole or None
 
     def _take(self, event: dict[str, Any]) -> None:
         raise NotImplementedError

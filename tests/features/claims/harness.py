@@ -72,7 +72,9 @@ class Services:
         self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
         sessions = SessionTools(calls, self.sessions, Group())
         parts = Parts(calls, self.claims, self.runs, self.staffing, sessions)
-        self.runner = OperationRunner(parts, access, ports, self.claims.renew)
+        self.runner = OperationRunner(
+            parts, access, ports, self.claims.renew, self.runs.reports.get_fingerprints
+        )
         replica._context._ports = ports
         replica._context.session = ports.session
 

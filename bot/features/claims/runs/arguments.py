@@ -6,6 +6,7 @@ from msgspec import Meta, Struct
 
 from bot.api.arguments import LONGEST_WAIT, Arguments, Item, JsonObject
 from bot.record.clients import Ending
+from bot.text.fingerprints import MOST, Fingerprint
 
 MOST_SLOTS = 50
 CONTEXT_SIZE = 40_000
@@ -87,6 +88,8 @@ class Job(Struct, frozen=True, kw_only=True):
     turn: int = 0
     token: int = 0
     issue_token: str = ""
+    takes_fingerprints: bool = False
+    """An older bot refuses a beat that has them."""
     resumed: bool = False
     seconds: float = 0
     dollars: float | None = 0
@@ -123,10 +126,11 @@ class Preview(Struct, frozen=True):
     contexts: tuple[JsonObject, ...] = ()
 
 
-class Beat(Arguments, frozen=True):
+class Beat(Arguments, frozen=True, omit_defaults=True):
     """``seconds`` with a live agent and ``dollars`` are the totals of the attempt. ``None``: the cost is not known.
 
-    ``output``: the end of what the issue's programs wrote. The bot keeps it only in memory.
+    ``output``: the end of what the issue's programs wrote. ``fingerprints``: of the secrets to mask in the agent's
+    calls. The bot keeps both only in memory.
     """
 
     profile: Name
@@ -134,6 +138,7 @@ class Beat(Arguments, frozen=True):
     seconds: Seconds = 0
     dollars: Amount | None = None
     output: Output = ""
+    fingerprints: Annotated[tuple[Fingerprint, ...], Meta(max_length=MOST)] = ()
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):

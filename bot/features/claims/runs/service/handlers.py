@@ -88,7 +88,9 @@ class RunService:
         if booking := booking_of(profile, token, caller.state):
             call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
             new = rules.reported(call, booking, caller.state, caller.ports.now())
-            self._report(Report(booking.item, token, new.time, new.cost, asked.output))
+            self._report(
+                Report(booking.item, token, new.time, new.cost, asked.output, asked.fingerprints)
+            )
             if _is_news(booking, new) and not _interruption(caller, booking):
                 await self._calls.decide(call)
             overtaken = await self._overtaken(caller, booking)

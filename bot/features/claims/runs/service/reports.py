@@ -1,6 +1,7 @@
 """What runners said last about each issue. It has the output of agents, so it stays in memory, never in the log."""
 
 from bot.frozen import dataclass
+from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import IssueId
 
 KEPT = 1_000
@@ -16,6 +17,7 @@ class Report:
     time: int
     cost: int | None
     output: str
+    fingerprints: tuple[Fingerprint, ...] = ()
 
 
 class Reports:
@@ -27,6 +29,10 @@ class Reports:
 
     def get(self, item: IssueId) -> Report | None:
         return self._newest.get(item)
+
+    def get_fingerprints(self, item: IssueId) -> tuple[Fingerprint, ...]:
+        report = self.get(item)
+        return report.fingerprints if report else ()
 
     def put(self, report: Report) -> None:
         self.changes += self._newest.pop(report.item, None) != report

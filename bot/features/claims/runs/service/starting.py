@@ -260,7 +260,8 @@ class Starter:
         booking = self._booking(caller)
         if booking is None or booking.digest != digest_of(secret):
             return None
-        return _completed(caller.state, replace_struct(job, issue_token=secret), booking)
+        job = replace_struct(job, issue_token=secret, takes_fingerprints=True)
+        return _completed(caller.state, job, booking)
 
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
         """Each start is decided on a copy of the state, so that the next one sees its use of the limits."""
