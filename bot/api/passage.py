@@ -9,6 +9,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
 from bot.state.feature_tables.claims import Holder
 from bot.state.model import State
+from bot.text.agent_mark import has_agent_mark
 from bot.text.hidden import with_quotes_marked, without_hidden, without_invisible
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
@@ -102,6 +103,8 @@ class Passages(ABC):
         passage = await self.passage(words, author, item.repo)
         others = (*bot_editors(item, at, self.state), *editors)
         origins = [await self._origin(editor, item.repo) for editor in others]
+        if has_agent_mark(words or ""):
+            origins.append("agent")
         origin = least_trusted(passage.origin, *origins)
         withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
         return replace(passage, origin=origin, readable=passage.readable and not withheld)

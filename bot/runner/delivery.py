@@ -1,14 +1,29 @@
 """Presents pushed work to people: its commit message, and its pull request."""
 
+import re
 from dataclasses import dataclass
+from pathlib import Path
+
+from msgspec.structs import replace
 
 from bot.features.claims.runs.arguments import Job
-from bot.runner.description import body_of, title_of
+from bot.runner.comments import comment_once
+from bot.runner.description import (
+    Report,
+    write_comment,
+    write_description,
+    write_mark,
+    write_subject,
+    write_title,
+)
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import Parts
 from bot.runner.prompt import Entry
 from bot.runner.pulls import PullRequest
-from bot.system.files import remove_file
+from bot.system.terminal import join
+from bot.text.hidden import without_invisible
+from bot.text.secrets import Secrets
+from bot.vocabulary import IssueRef
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,17 +38,67 @@ class Evidence:
 
 
 def forget_summary(parts: Parts, job: Job) -> None:
-    """Remove what an earlier agent said about its work."""
-    remove_file(parts.folder.issue(job.item).scratch / "files" / "summary.md")
+    """Remove what an earlier agent said about its work. Call it before each agent starts."""
+    parts.find_summary(job).begin_turn(job.turn)
 
 
 def write_commit_message(parts: Parts, job: Job) -> str:
-    return title_of(job)
+    return write_subject(_mask_title(parts, job))
 
 
 async def deliver(
     parts: Parts, job: Job, workspace: Workspace, context: Entry, evidence: Evidence
 ) -> PullRequest:
-    """Open the pull request for a pushed branch. Raises Outage, and may be repeated."""
-    body = body_of(job, parts.profile.name, tested=bool(parts.profile.test_for(job.repository)))
-    return await parts.pulls.open(workspace.ref, workspace.branch, title_of(job), body)
+    """Open the pull request of a pushed branch, or comment on the open one. Raises Outage, and may be repeated.
+
+    A description is never written again, since a person may have edited it.
+    """
+    secrets = parts.secrets(job)
+    report = _build_report(parts, job, workspace, evidence)
+    issue = _mask_text(secrets, context.get("text") or "")
+    body = write_description(job, report, issue, _mask_text(secrets, evidence.template))
+    title = write_title(_mask_title(parts, job))
+    pull = await parts.pulls.open(workspace.ref, workspace.branch, title, body)
+    has_news = report.summary or report.broke_off or report.ignored
+    if has_news and pull.state == "open" and not pull.created:
+        ref = IssueRef(workspace.ref.repo, pull.number)
+        await comment_once(
+            parts.pulls.github, ref, write_comment(job, report), write_mark(job, report)
+        )
+    return pull
+
+
+def _build_report(parts: Parts, job: Job, workspace: Workspace, evidence: Evidence) -> Report:
+    secrets = parts.secrets(job)
+    home = parts.environment.get("USERPROFILE") or parts.environment.get("HOME", "")
+
+    def clean_text(text: str) -> str:
+        relative = _shorten_paths(_mask_text(secrets, text), workspace.path, ".")
+        return _shorten_paths(relative, Path(home), "~")
+
+    # Each word is masked apart, since quoting it for a shell can change a secret.
+    commands = [[*map(clean_text, words)] for words in parts.profile.test_for(job.repository)]
+    return Report(
+        profile=parts.profile.name,
+        summary=clean_text(parts.find_summary(job).read_text(job.turn)),
+        tests=[*map(join, commands)],
+        ignored=[*map(clean_text, evidence.ignored)],
+        broke_off=evidence.broke_off,
+    )
+
+
+def _shorten_paths(text: str, folder: Path, short: str) -> str:
+    """Replace a folder of this machine, which may have the user's name, wherever it begins a path."""
+    if not folder.name:
+        return text
+    spellings = "|".join(map(re.escape, (str(folder), folder.as_posix())))
+    return re.sub(rf"(?<![\w.])(?:{spellings})(?![\w-])", short, text)
+
+
+def _mask_title(parts: Parts, job: Job) -> Job:
+    return replace(job, title=_mask_text(parts.secrets(job), job.title))
+
+
+def _mask_text(secrets: Secrets, text: str) -> str:
+    """Mask secrets. Do it before a text is cut or disarmed: afterwards they would not be recognised."""
+    return secrets.mask(without_invisible(text))

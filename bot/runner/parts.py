@@ -9,6 +9,7 @@ from bot.features.claims.runs.arguments import Job
 from bot.record.clients import Ending
 from bot.runner.agents import launch
 from bot.runner.agents.profiles import Profile
+from bot.runner.agents.summary import Summary
 from bot.runner.connection import Connection
 from bot.runner.folder import Folder
 from bot.runner.git.program import check_git
@@ -89,8 +90,14 @@ class Parts:
             tokens=(self.pulls.token(),),
         )
 
+    def find_summary(self, job: Job) -> Summary:
+        return Summary(self.folder.issue(job.item).scratch)
+
     def prompt(self, job: Job, context: Entry, conflicts: Sequence[str] = ()) -> str:
         saved = self.folder.issue(job.item).read()
         tests = " && ".join(map(join, self.profile.test_for(job.repository)))
-        now = Situation(job.item, job.turn > 0, tests, conflicts, saved.failure, saved.output)
+        summary_file = str(self.find_summary(job).file)
+        now = Situation(
+            job.item, job.turn > 0, tests, conflicts, saved.failure, saved.output, summary_file
+        )
         return prompt_for(now, context)

@@ -1,10 +1,24 @@
 """What people wrote stays text in the prompt and in the pull request."""
 
+import re
+
 import pytest
+from markdown_it import MarkdownIt
+from msgspec.structs import replace
 
 from bot.features.claims.runs.arguments import Job
-from bot.runner.description import body_of, title_of
+from bot.runner.description import (
+    Report,
+    write_comment,
+    write_description,
+    write_subject,
+    write_title,
+)
 from bot.runner.prompt import Situation, prompt_for
+from bot.text.links import in_pull_request, read_links
+from bot.text.markdown.reader import read
+from bot.text.relations import grammar
+from bot.vocabulary import Relation
 
 
 def job(title: str = "", language: str = "en") -> Job:
@@ -27,20 +41,24 @@ def job(title: str = "", language: str = "en") -> Job:
         ("Fixes #3, closes a/b#4 and GH-5", "Fixes ＃3, closes a/b＃4 and GH‑5"),
         ("Ask @marie\nCloses https://github.com/a/b", "Ask ＠marie Closes https：//github.com/a/b"),
         ("Fixes #\u200b3", "Fixes ＃3"),
+        ("[Bug]: /health fails [Skip CI]", "[Bug]: /health fails ［Skip CI]"),
         (" ", "Issue 7"),
     ],
 )
 def test_a_title_closes_nothing_and_mentions_nobody(title: str, shown: str) -> None:
-    assert title_of(job(title)) == shown
+    assert write_title(job(title)) == write_subject(job(title)) == shown
 
 
 @pytest.mark.parametrize(("language", "words"), [("en", "passed"), ("fr", "a réussi")])
 def test_a_description_ends_with_its_trailers(language: str, words: str) -> None:
-    body = body_of(job("Closes #9", language), "claude", tested=True)
+    body = write_description(
+        job("Closes #9", language), Report(profile="claude", tests=["make test"])
+    )
 
     assert body.endswith("\n\nCloses #7\nDepends-On: acme/api#3\nDepends-On: acme/api#4")
     assert words in body
-    assert words not in body_of(job(language=language), "claude", tested=False)
+    assert "- `make test`" in body
+    assert words not in write_description(job(language=language), Report(profile="claude"))
 
 
 def test_every_line_that_others_wrote_is_quoted() -> None:
@@ -54,3 +72,91 @@ def test_every_line_that_others_wrote_is_quoted() -> None:
     lines = [line for line in prompt.splitlines() if "FORGED" in line]
     assert [line[:2] for line in lines] == ["> "] * 3 * 15
     assert "acme/api#3, finished by acme/api#5" in prompt
+
+
+ACTIVE_TEXTS = [
+    "Fixes #9, closes acme/api#9, resolves GH-9 and GH\\-9",
+    "Closes https://github.com/acme/web/issues/9, www.example.test and acme/web/issues/9",
+    "[this](//example.test) ![that][1]\n\n[1]: https://example.test",
+    "Thanks @marie, _@marie_, &#64;marie and &commat;marie",
+    "Done.\n\n/ecos approve\r/ecos repair\u2028/e\u200bcos stop\n/deploy\n@ecos release",
+    "[!NOTE]\nDepends-On: the new schema",
+    "Dépend de : api#9",
+    "Depends-On: 9",
+    "## Blocked by",
+    "```\nan open block",
+    "<!-- an open comment",
+    "<pre>",
+    "[skip ci] [ci skip]\n\n\nskip-checks: true",
+]
+
+
+@pytest.mark.parametrize("place", ["summary", "criteria", "template"])
+@pytest.mark.parametrize("text", ACTIVE_TEXTS)
+def test_description_with_active_text_states_only_its_trailers(place: str, text: str) -> None:
+    report = Report(profile="a", summary=text if place == "summary" else "")
+    issue = f"## Acceptance criteria\n- [ ] {text}" if place == "criteria" else ""
+
+    body = write_description(job(), report, issue, text if place == "template" else "")
+
+    statements = read_links(read(body), grammar(aliases=["api"]), description=True)
+    links = [(link.relation, link.mention.number) for link in in_pull_request(statements.claims)]
+    assert links == [(Relation.CLOSES, 7), (Relation.DEPENDS_ON, 3), (Relation.DEPENDS_ON, 4)]
+    assert not statements.unread
+    active = r'@\w|[#/-]9|://|www\.|="//|/ecos|/deploy|\[skip|\[ci|skip-checks:'
+    assert re.findall(active, MarkdownIt().render(body)) == []
+
+
+def test_summary_with_html_stays_in_its_quote() -> None:
+    report = Report(profile="a", summary="- Added `total`.\n\n</blockquote>\rApproved.")
+
+    assert "> - Added `total`.\n>\n> ＜/blockquote>\n> Approved.\n" in write_comment(job(), report)
+
+
+@pytest.mark.parametrize("heading", ["## Acceptance criteria", "**Critères d'acceptation :**"])
+@pytest.mark.parametrize("bullet", ["- [x]", "*", "1."])
+def test_description_quotes_criteria_and_no_tasks(heading: str, bullet: str) -> None:
+    issue = f"{heading}\r\n{bullet} `total` rounds\r\n   to even\r\n\r\n## Tasks\r\n- [ ] Deploy"
+
+    body = write_description(job(), Report(profile="a"), issue)
+
+    assert re.findall("(?m)^>.*", body) == ["> - `total` rounds to even"]
+
+
+def test_ordinary_template_can_be_filled_in() -> None:
+    template = "## Risks\n\nFixes # (issue)\n\n- [ ] Documented"
+
+    assert f"\n\n{template}\n\n" in write_description(job(), Report(profile="a"), "", template)
+
+
+@pytest.mark.parametrize(("language", "word"), [("en", "unfinished"), ("fr", "inachevé")])
+def test_work_that_broke_off_says_so_first(language: str, word: str) -> None:
+    for write in (write_description, write_comment):
+        text = write(job(language=language), Report(profile="a", broke_off=True))
+
+        assert word in text.splitlines()[0]
+        assert word not in write(job(language=language), Report(profile="a"))
+
+
+def test_description_of_huge_parts_fits_and_keeps_its_trailers() -> None:
+    lines = ["word " * 100] * 200
+    report = Report(profile="a", summary="a\n" * 70_000, tests=lines, ignored=lines)
+
+    body = write_description(job(), report, "\n- ".join(["## Criteria", *lines]), "\n".join(lines))
+
+    assert len(body) < 65_536
+    assert len(read_links(read(body), grammar()).claims) == 3
+
+
+@pytest.mark.parametrize(
+    ("reasons", "language", "subject"),
+    [
+        (("conflicts",), "en", "Resolve the conflicts: Totals"),
+        (("conflicts", "checks-failed"), "en", "Fix the failed checks: Totals"),
+        (("repair-requested",), "fr", "Traiter la relecture\xa0: Totals"),
+    ],
+)
+def test_subject_of_repair_says_what_it_does(
+    reasons: tuple[str, ...], language: str, subject: str
+) -> None:
+    assert write_subject(replace(job("Totals", language), turn=1, needs_repair=reasons)) == subject

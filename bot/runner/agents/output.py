@@ -1,4 +1,4 @@
-"""Reads what an agent reports about itself: cost, and why it failed.
+"""Reads what an agent reports about itself: its cost, its final message, and why it failed.
 
 Only its own error counts, never what its tools printed: a test about quotas must not pause the profile.
 """
@@ -10,11 +10,15 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
+from textwrap import dedent
 from typing import Any, Literal
 
 Kind = Literal["exited", "crashed", "silent", "limit", "sign-in", "quota"]
 LONGEST_EVENT = 16_000_000
 """Bytes of one line of JSON, or of a report."""
+SUMMARY_BEGINS = "BEGIN SUMMARY"
+SUMMARY_ENDS = "END SUMMARY"
+_LONGEST_MESSAGE = 50_000
 _QUOTA = re.compile(
     r"usage limit|(?:hit|reached) your (?:\w+ )?limit|(?:hour|weekly) limit reached|credit balance is too low"
     r"|insufficient[ _](?:quota|credits)|exceeded your (?:current )?quota|quota (?:exceeded|exhausted)"
@@ -60,6 +64,21 @@ def _texts(value: Any, key: str = "", depth: int = 8) -> Iterator[str]:
             yield from _texts(one, name, depth - 1)
 
 
+def _find_marked_summary(message: str) -> str:
+    """Return what is between the last pair of the lines that the prompt asks for."""
+    lines = message.splitlines()
+    summary = ""
+    start = None
+    for number, line in enumerate(lines):
+        words = line.strip(' \t*#`":●')
+        if words == SUMMARY_BEGINS:
+            start = number + 1
+        elif words == SUMMARY_ENDS and start is not None:
+            summary = dedent("\n".join(lines[start:number]))
+            start = None
+    return summary
+
+
 @dataclass
 class Reader:
     """For plain text, which reports nothing. ``end``: how the agent said that it ended."""
@@ -69,10 +88,27 @@ class Reader:
     end: Kind | None = None
     has_events: bool = False
     _words: str = ""
+    _message: str = ""
 
     def line(self, line: str) -> str | None:
         """Take a line of standard output, and return what the log gets."""
+        if SUMMARY_BEGINS in line and line.isupper():
+            self._message = f"{line}\n"
+        elif self._message:
+            self._extend_message(f"{line}\n")
         return line
+
+    def find_summary(self) -> str:
+        """Return the summary in the output. Plain text also has what tools printed, so it must be marked there."""
+        return _find_marked_summary(self._message)
+
+    def _extend_message(self, words: object) -> None:
+        if isinstance(words, str) and len(self._message) < _LONGEST_MESSAGE:
+            self._message += words
+
+    def _begin_message(self, words: object = "") -> None:
+        self._message = ""
+        self._extend_message(words)
 
     def poll(self) -> None:
         """Look at the files that the agent writes."""
@@ -105,6 +141,10 @@ class Events(Reader):
             return whole or self.rest()
         return whole or None
 
+    def find_summary(self) -> str:
+        """Return the marked summary, or else the whole final message of an agent that finished."""
+        return super().find_summary() or (self._message if self.end == "exited" else "")
+
     def _take(self, event: dict[str, Any]) -> None:
         raise NotImplementedError
 
@@ -133,6 +173,7 @@ class _Claude(Events):
                 self.end = self._cause or cause_in(error) or "crashed"
             else:
                 self.end = "exited"
+                self._begin_message(event.get("result"))
 
 
 class _Codex(Events):
@@ -141,6 +182,8 @@ class _Codex(Events):
             self.end = "exited"
         elif event.get("type") == "turn.failed":
             self.end = cause_in(str(event.get("error"))) or "crashed"
+        elif at(event, "item", "type") == "agent_message":
+            self._begin_message(at(event, "item", "text"))
 
 
 class _Gemini(Events):
@@ -148,13 +191,22 @@ class _Gemini(Events):
         if event.get("type") == "result":
             failed = event.get("status") == "error"
             self.end = (cause_in(str(event.get("error"))) or "crashed") if failed else "exited"
+        elif event.get("type") == "tool_use":
+            self._begin_message()
+        elif event.get("type") == "message" and event.get("role") == "assistant":
+            self._extend_message(event.get("content"))
 
 
 class Updates(Events):
     """For the messages of ACP. ``acp_session.py`` sets the end."""
 
     def _take(self, event: dict[str, Any]) -> None:
-        cost = at(event, "params", "update", "cost")
+        update = at(event, "params", "update")
+        if at(update, "sessionUpdate") == "tool_call":
+            self._begin_message()
+        elif at(update, "sessionUpdate") == "agent_message_chunk":
+            self._extend_message(at(update, "content", "text"))
+        cost = at(update, "cost")
         if at(cost, "currency") == "USD":
             self._spent(at(cost, "amount"))
 

@@ -18,6 +18,7 @@ from bot.runner.agents.launch import CannotStart, Job, NotInWorkspace
 from bot.runner.agents.log import Log
 from bot.runner.agents.output import LONGEST_EVENT, READERS, Kind, Reader, Updates, cause_in
 from bot.runner.agents.profiles import Command
+from bot.runner.agents.summary import Summary
 from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private, make_private_folder
 from bot.system.process_tree import ProcessTree, end_marked
@@ -89,8 +90,11 @@ async def run_agent(job: Job, prompt: str, progress: Progress) -> Ending:
     progress.most_seconds = None if job.minutes is None else 60 * job.minutes
     if profile.acp:
         run.session = await asyncio.to_thread(_session, run.process.write)
-        return await run.run(lambda: run.turn(data.decode()))
-    return await run.run(lambda: run.exit(data if job.prompt_on_stdin else b""))
+        ending = await run.run(lambda: run.turn(data.decode()))
+    else:
+        ending = await run.run(lambda: run.exit(data if job.prompt_on_stdin else b""))
+    Summary(job.folder).save_message(job.secrets.mask(reader.find_summary()))
+    return ending
 
 
 def _session(write: Callable[[bytes], None]) -> "Session":

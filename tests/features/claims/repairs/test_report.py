@@ -11,6 +11,7 @@ from bot.github.port import Answer, Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
+from bot.text.agent_mark import write_agent_mark
 from bot.vocabulary import CommentId
 from tests.features.claims.harness import operation_of
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
@@ -72,6 +73,22 @@ def test_resolved_line_comments_are_only_counted(shift: Shift, asked: Any) -> No
     answer = shift.call("ada", asked)
     assert [row["text"] for row in answer["reviews"]] == ["Not here"]
     assert answer["left_out"] == {"resolved_comments": 1}
+
+
+def test_texts_that_the_runner_posts_as_a_maintainer_have_the_origin_agent() -> None:
+    mark = write_agent_mark("0a")
+    shift = Shift()
+    shift.deliver(by="anna", body=f"{mark}\n\n> My summary.")
+    shift.says("anna", PULL, f"{mark}\n\n> My repair.")
+    shift.says("anna", PULL, f"> {mark}\n\nA reply.")
+    shift.says("stranger", PULL, f"{mark}\n\nA copy.")
+
+    answer = shift.call("ada", Context(PULL))
+
+    assert answer["origin"] == "agent"
+    assert "My summary." in answer["text"]
+    for name in ("comments", "reviews"):
+        assert [entry["origin"] for entry in answer[name]] == ["maintainer", "agent"]
 
 
 def test_a_fork_chooses_no_words() -> None:

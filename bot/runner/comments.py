@@ -1,0 +1,27 @@
+"""Comments on a pull request with the user's token, without saying anything twice."""
+
+from bot.errors import Outage
+from bot.github.objects import Shape
+from bot.github.port import Call, GitHub
+from bot.github.reader import next_page, parsed, repository_path, spoken
+from bot.vocabulary import IssueRef
+
+
+class _Text(Shape):
+    body: str | None = None
+
+
+async def comment_once(github: GitHub, pull: IssueRef, body: str, mark: str) -> None:
+    """Post ``body``, unless the description or a comment has its ``mark``. Raises Outage."""
+    path = f"{repository_path(pull.repo)}/issues/{pull.number}"
+    texts = [parsed(await github.send(Call(None, "GET", path)), _Text, str(pull))]
+    page: Call | None = Call(None, "GET", f"{path}/comments", (("per_page", "100"),))
+    while page:
+        outcome = await github.send(page)
+        texts += parsed(outcome, list[_Text], f"the comments on {pull}")
+        page = next_page(page, outcome)
+    if not any(mark in (text.body or "") for text in texts):
+        outcome = await github.send(Call(None, "POST", f"{path}/comments", body={"body": body}))
+        answer = spoken(outcome, f"a comment on {pull}")
+        if answer.status != 201:
+            raise Outage(f"GitHub refused a comment on {pull} with {answer.status}")

@@ -1,0 +1,96 @@
+"""Where an agent's summary comes from. The events are made up, not recorded."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from bot.runner.agents.output import READERS, Reader, Updates
+from bot.runner.agents.summary import Summary
+from bot.runner.agents.supervise import Progress, run_agent
+from bot.runner.prompt import Situation, prompt_for
+from tests.runner.agents.jobs import job_of, python
+
+
+def build_update(text: str, kind: str = "agent_message_chunk") -> object:
+    return {"params": {"update": {"sessionUpdate": kind, "content": {"text": text}}}}
+
+
+def build_message(text: str) -> object:
+    return {"type": "message", "role": "assistant", "content": text, "delta": True}
+
+
+def build_item(text: str, kind: str = "agent_message") -> object:
+    return {"type": "item.completed", "item": {"type": kind, "text": text}}
+
+
+@pytest.mark.parametrize(
+    ("reader_type", "events"),
+    [
+        (READERS["claude"], [{"type": "result", "result": "Done."}]),
+        (READERS["codex"], [build_item("I look."), build_item("Done."), build_item("Hm.", "reasoning")]),
+        (READERS["gemini"], [build_message("I look."), {"type": "tool_use"}, *map(build_message, "Done.")]),
+        (Updates, [build_update("I look."), build_update("ls", "tool_call"), *map(build_update, "Done.")]),
+    ],
+)  # fmt: skip
+def test_final_message_is_the_summary_only_if_the_agent_finished(
+    reader_type: type[Reader], events: list[object]
+) -> None:
+    reader = reader_type(Path())
+    for event in events:
+        reader.line(json.dumps(event))
+
+    reader.end = "exited"
+    assert reader.find_summary() == "Done."
+    reader.end = "crashed"
+    assert reader.find_summary() == ""
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("printed", "expected"),
+    [("**BEGIN SUMMARY**\r\nDone.\r\nEND SUMMARY\r\nTokens: 5", "Done."), ("Done.", "")],
+)
+async def test_plain_output_is_a_summary_only_where_marked(
+    tmp_path: Path, printed: str, expected: str
+) -> None:
+    job = job_of(
+        tmp_path, command=python(f"import sys; print(sys.stdin.read()); print({printed!r})")
+    )
+    Summary(job.folder).begin_turn(0)
+    issue = {"text": "BEGIN SUMMARY\nFrom the issue.\nEND SUMMARY"}
+
+    await run_agent(job, prompt_for(Situation("acme/api#1"), issue), Progress())
+
+    assert Summary(job.folder).read_text(0) == expected
+
+
+@pytest.fixture
+def summary(tmp_path: Path) -> Summary:
+    summary = Summary(tmp_path)
+    summary.begin_turn(0)
+    summary.file.parent.mkdir()
+    summary.save_message("Bye.")
+    return summary
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+def test_file_in_any_usual_encoding_wins_over_the_message(summary: Summary, encoding: str) -> None:
+    summary.file.write_text("Terminé", encoding)
+
+    assert summary.read_text(0) == "Terminé"
+
+
+def test_summary_does_not_describe_later_work(summary: Summary) -> None:
+    summary.file.write_text("Done.", "utf-8")
+
+    assert summary.read_text(1) == ""
+    summary.begin_turn(0)
+    assert summary.read_text(0) == ""
+
+
+def test_summary_that_is_a_link_is_not_read(summary: Summary, tmp_path: Path) -> None:
+    (tmp_path / "private").write_text("Private.", "utf-8")
+    summary.file.symlink_to(tmp_path / "private")
+
+    assert summary.read_text(0) == "Bye."

@@ -1,0 +1,128 @@
+"""What the runner posts after a push."""
+
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any, cast
+
+import pytest
+from msgspec import structs
+
+from bot.errors import Outage
+from bot.features.claims.runs.arguments import Job
+from bot.github.port import Answer, Call, Outcome
+from bot.runner.delivery import Evidence, deliver, forget_summary, write_commit_message
+from bot.runner.folder import Folder
+from bot.runner.parts import Parts
+from bot.runner.pulls import Pulls
+from bot.text.agent_mark import has_agent_mark
+from bot.vocabulary import IssueRef, RepoName
+from tests.runner.agents.jobs import job_of
+
+pytestmark = pytest.mark.anyio
+KEY = "k3Zq8vLw#7'r2Xm@t9Bd"
+SITE = "https://git.example"
+JOB = Job(
+    item="acme/api#1",
+    repository="acme/api",
+    number=1,
+    title="Totals",
+    url="",
+    language="en",
+    attempt=1,
+)
+REPAIR = structs.replace(JOB, turn=1)
+
+
+class Scene:
+    """A runner's parts, and a GitHub that keeps what they post."""
+
+    def __init__(self, folder: Path) -> None:
+        self.pulls: list[Any] = []
+        self.comments: list[Any] = []
+        self.status = 201
+        launch = job_of(folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"])
+        ref = IssueRef(RepoName("acme", "api"), 1)
+        self.workspace: Any = SimpleNamespace(ref=ref, branch="ecos/1", path=launch.workspace)
+        self.parts = Parts(
+            profile=launch.profile,
+            bot=cast("Any", None),
+            folder=Folder(folder),
+            pulls=Pulls(self, SITE, str),
+            workspaces=cast("Any", None),
+            environment={**launch.environment, "MODEL_KEY": KEY},
+            report=print,
+        )
+
+    async def send(self, call: Call) -> Outcome:
+        texts = self.comments if call.path.endswith("/comments") else self.pulls
+        if call.method != "GET":
+            texts.append(
+                {**cast("Any", call.body), "number": 2, "state": "open", "base": {"ref": "main"}}
+            )
+            return Answer(self.status, body=texts[-1])
+        if call.path.endswith("/api"):
+            return Answer(200, body={"id": 7, "clone_url": SITE, "default_branch": "main"})
+        return Answer(200, body=texts[0] if call.path.endswith("/2") else texts)
+
+    def write_summary(self, job: Job, text: str) -> None:
+        forget_summary(self.parts, job)
+        file = self.parts.find_summary(job).file
+        assert str(file) in self.parts.prompt(job, {})
+        file.parent.mkdir(exist_ok=True)
+        file.write_text(text, "utf-8")
+
+    async def deliver(self, job: Job, issue: str = "", **evidence: Any) -> None:
+        await deliver(self.parts, job, self.workspace, {"text": issue}, Evidence(**evidence))
+
+
+async def test_pull_request_has_every_part_but_no_secret_or_local_folder(tmp_path: Path) -> None:
+    scene = Scene(tmp_path)
+    job = structs.replace(JOB, title=f"Replace {KEY}")
+    scene.write_summary(job, f"{tmp_path}/work/a.py and {tmp_path}/home/b had {KEY}")
+
+    await scene.deliver(
+        job, f"## Criteria\n- Drop {KEY}", ignored=(f"lib/{KEY}.py",), template=f"Risks {KEY}"
+    )
+
+    body = scene.pulls[0]["body"]
+    for words in ("> ./a.py and ~/b had", "> - Drop", "- `lib/", "- `check", "\nRisks"):
+        assert words in body
+    assert has_agent_mark(body)
+    assert KEY[:8] not in f"{scene.pulls} {write_commit_message(scene.parts, job)}"
+
+
+async def test_repeated_delivery_and_repair_without_agent_post_nothing(tmp_path: Path) -> None:
+    scene = Scene(tmp_path)
+    scene.write_summary(JOB, "Rounded.")
+
+    for job in (JOB, JOB, REPAIR):
+        await scene.deliver(job)
+
+    assert len(scene.pulls) == 1
+    assert scene.comments == []
+
+
+async def test_repair_that_broke_off_comments_once_though_an_answer_is_lost(tmp_path: Path) -> None:
+    scene = Scene(tmp_path)
+    await scene.deliver(JOB)
+    scene.pulls[0]["body"] = "Edited by a person."
+    scene.status = 502
+
+    with pytest.raises(Outage):
+        await scene.deliver(REPAIR, broke_off=True)
+    await scene.deliver(REPAIR, broke_off=True)
+
+    (comment,) = scene.comments
+    assert comment["body"].startswith("**The agent broke off")
+    assert has_agent_mark(comment["body"])
+    assert [pull["body"] for pull in scene.pulls] == ["Edited by a person."]
+
+
+async def test_repair_with_a_summary_quotes_it_in_a_comment(tmp_path: Path) -> None:
+    scene = Scene(tmp_path)
+    await scene.deliver(JOB)
+    scene.write_summary(REPAIR, "Renamed it.")
+
+    await scene.deliver(REPAIR)
+
+    assert "\n> Renamed it.\n" in scene.comments[0]["body"]
