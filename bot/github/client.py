@@ -1,28 +1,23 @@
-"""The only file that knows githubkit: sends a call to GitHub over HTTP, once, and returns its outcome.
+"""Sends a call to GitHub over HTTP, once, and returns its outcome.
 
-githubkit builds the HTTP client, which all tasks share. Its ``arequest`` is not used: that reads the body of an error
-without a limit, and fails on a ``Retry-After`` that is a date. No secret may reach an outcome, so the message of an
-exception is never quoted: it may contain a header.
+No secret may reach an outcome, so the message of an exception is never quoted: it may contain a header.
 """
 
 import asyncio
 import json
-import ssl
 from collections.abc import AsyncGenerator, Callable, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from dataclasses import dataclass
 from types import TracebackType
-from typing import Any, Self, TypeGuard
-from urllib.request import getproxies, proxy_bypass
+from typing import Self, TypeGuard
 
 import httpx
-from githubkit import GitHubCore
 
 from bot.github.app_auth import ANONYMOUS, AppAuth, Token, UserAuth, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
+from bot.github.http import API_VERSION, build_transport, decode_json, is_same_origin, remove_token
 from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
 
-API_VERSION = "2022-11-28"
 MOST_BYTES = 80_000_000
 """A page of 100 comments of 65,536 characters, each escaped with up to 12 bytes."""
 LARGE = 8_000_000
@@ -30,11 +25,7 @@ LARGE = 8_000_000
 LARGE_SECONDS = 120.0
 """The time limit for a large answer once it is its turn; a usual one has that of the client."""
 MOST_REDIRECTS = 3
-SHORTEST_TOKEN = 8
-"""A shorter one is no secret, and may be any word of an answer."""
 CONNECT_SECONDS = 5.0
-KEEPALIVE_SECONDS = 4.0
-"""Shorter than any server's (uvicorn: 5 s), or a POST may use a connection that is just being closed."""
 
 _NOT_SENT = (
     httpx.ConnectError,
@@ -89,7 +80,7 @@ class GithubkitClient:
         user_agent: str = "ecos",
     ) -> None:
         self._base = base_url.rstrip("/")
-        self._origin = _origin(httpx.URL(self._base))
+        self._url = httpx.URL(self._base)
         self._auth = auth
         self._timeout = timeout
         self._user_agent = user_agent
@@ -102,24 +93,12 @@ class GithubkitClient:
     async def __aenter__(self) -> Self:
         # Shorter than the whole, so that a connection that failed is reported as such.
         brief = min(CONNECT_SECONDS, self._timeout / 2)
-        # Loading the authorities is slow, and calls never leave the origin.
-        verify = self._origin[0] != "http" or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        # A proxy from the environment is for the internet, not for a sandbox on this machine.
-        remote = self._origin[1] not in ("localhost", "127.0.0.1", "::1")
-        limits = httpx.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS)
-        proxy = _proxy_for(httpx.URL(self._base)) if remote else None
-        transport = httpx.AsyncHTTPTransport(verify, trust_env=remote, limits=limits, proxy=proxy)
-        kit = GitHubCore(
-            user_agent=self._user_agent,
+        pool = httpx.AsyncClient(
+            headers={"User-Agent": self._user_agent, "Accept": "application/vnd.github+json"},
             timeout=httpx.Timeout(self._timeout, connect=brief, pool=brief),
-            follow_redirects=False,
-            ssl_verify=verify,
-            trust_env=remote,
-            async_transport=transport,
-            http_cache=False,
+            transport=build_transport(self._url),
         )
-        self._pool = await self._opened.enter_async_context(kit.get_async_client())
-        self._pool.headers.pop("Cache-Control", None)  # it is meant for githubkit's cache
+        self._pool = await self._opened.enter_async_context(pool)
         return self
 
     async def __aexit__(
@@ -216,7 +195,7 @@ class GithubkitClient:
             onward = url.join(outcome.headers.get("location", ""))
         except httpx.InvalidURL:
             return None
-        return onward if _origin(onward) == self._origin and onward != url else None
+        return onward if is_same_origin(onward, self._url) and onward != url else None
 
     async def _ask(self, call: Call, url: httpx.URL, token: Token, progress: _Progress) -> Outcome:
         """Send the ETag of the last answer, and return that answer again if it is still valid."""
@@ -233,13 +212,13 @@ class GithubkitClient:
             return raw
         if known is not None and raw.status == 304:
             confirmed = {**known.headers, **raw.headers, NOT_MODIFIED: "1"}
-            return Answer(200, confirmed, _decoded(known.content))
+            return Answer(200, confirmed, decode_json(known.content))
         etag = raw.headers.get("etag")
         if etag and raw.content and raw.status == 200 and cached:
             self._etags.put(key, Remembered(etag, raw.headers, raw.content))
-        body = _decoded(raw.content)
+        body = decode_json(raw.content)
         if raw.status >= 300 or (isinstance(body, dict) and "errors" in body):
-            body = _decoded(_without(token, raw.content))
+            body = decode_json(remove_token(token.value, raw.content))
         return Answer(raw.status, raw.headers, body)
 
     async def _exchange(
@@ -291,33 +270,5 @@ def _ask_veto(request: httpx.Request, call: Call) -> None:
     request.extensions["trace"] = trace
 
 
-def _decoded(content: bytes | None) -> Any:
-    """The parsed JSON; ``None`` for anything else, such as the HTML page of a proxy."""
-    try:
-        return json.loads(content) if content else None
-    except (ValueError, RecursionError):
-        return None
-
-
-def _without(token: Token, error: bytes | None) -> bytes | None:
-    """A server or a proxy may quote the request in its ``error``, which goes into the ledger."""
-    if error is None or len(token.value) < SHORTEST_TOKEN:
-        return error
-    return error.replace(token.value.encode(), b"(removed)")
-
-
 def _refused(outcome: Outcome) -> TypeGuard[Answer]:
     return isinstance(outcome, Answer) and outcome.status == 401
-
-
-def _proxy_for(url: httpx.URL) -> str | None:
-    """From the environment. httpx reads it only for its own transport, which has other limits."""
-    proxies = getproxies()
-    proxy = proxies.get(url.scheme) or proxies.get("all")
-    if not proxy or proxy_bypass(url.netloc.decode()):
-        return None
-    return proxy if "://" in proxy else f"http://{proxy}"
-
-
-def _origin(url: httpx.URL) -> tuple[str, str, int | None]:
-    return url.scheme, url.host, url.port

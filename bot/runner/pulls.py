@@ -9,12 +9,11 @@ from typing import Literal
 from urllib.parse import urlsplit
 
 from bot.errors import Outage
+from bot.github.http import LOOPBACK
 from bot.github.objects import Named, Shape, parse
 from bot.github.port import Answer, Call, GitHub
 from bot.github.reader import if_present, parsed, repository_path, spoken
 from bot.vocabulary import IssueRef, RepoName
-
-_LOOPBACK = ("localhost", "127.0.0.1", "::1")
 
 
 class Remote(Named):
@@ -128,8 +127,8 @@ def _same_site(api_url: str, clone_url: str) -> bool:
         clone = urlsplit(clone_url)
     except ValueError:
         return False
-    if api.hostname in _LOOPBACK:
-        local = clone.scheme in ("http", "https") and clone.hostname in _LOOPBACK
+    if api.hostname in LOOPBACK:
+        local = clone.scheme in ("http", "https") and clone.hostname in LOOPBACK
         return local or clone_url.startswith("file:///")
     hosts = (api.netloc, api.netloc.removeprefix("api."))
     return clone.scheme == api.scheme and clone.netloc in hosts

@@ -7,7 +7,7 @@ from typing import Literal
 
 import pytest
 
-from bot.github.client import API_VERSION
+from bot.github.http import API_VERSION
 from bot.github.listing import read_comments
 from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, Outcome
 from bot.vocabulary import DAY

@@ -25,11 +25,11 @@ from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, LIST, PREVIEW
-from bot.github.client import GithubkitClient
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles
 from bot.runner.connection import Connection
 from bot.runner.git.workspace import Workspaces
+from bot.runner.github import RunnerGitHub
 from bot.runner.parts import Parts
 from bot.runner.prompt import Entry
 from bot.runner.pulls import Pulls
@@ -43,7 +43,6 @@ NO_SANDBOX = (
     "https://github.com/gerivdb/ecos/blob/main/docs/profiles.md#wrap-the-agent"
 )
 STOPPING = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
-GITHUB_TIMEOUT = 30.0
 FINE, FAILED, INTERRUPTED = 0, 1, 130
 
 
@@ -136,7 +135,7 @@ async def _parts(
     refuse_redirect(settings, terminal.environment)
     auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     api, folder = settings.github_api_url, folder_of(environment, options.folder)
-    async with aclosing(bot), GithubkitClient(api, auth, timeout=GITHUB_TIMEOUT) as github:
+    async with aclosing(bot), RunnerGitHub(api, auth) as github:
         pulls = Pulls(github, api, lambda: auth.token.value)
         yield Parts(
             profile=profile,

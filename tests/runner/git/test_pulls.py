@@ -5,15 +5,16 @@ from typing import Any
 import pytest
 
 from bot.errors import Outage
-from bot.github.app_auth import given_token
-from bot.github.client import GithubkitClient
+from bot.github.app_auth import UserAuth, given_token
 from bot.github.port import Answer, Call, Outcome
+from bot.runner.github import RunnerGitHub
 from bot.runner.pulls import PullRequest, Pulls
-from bot.vocabulary import IssueRef
+from bot.vocabulary import Instant, IssueRef
 from tests.github.tiny_server import Asked, HangUp, Say, TinyServer
 from tests.runner.git.origin import REPO, TOKEN
 
 pytestmark = pytest.mark.anyio
+AUTH = UserAuth(given_token(TOKEN, "gh"), "gh", lambda: None, lambda: Instant(0))
 NO_DRAFTS = {"message": "Draft pull requests are not supported in this repository."}
 
 
@@ -38,7 +39,7 @@ async def opened(pulls: list[Any], issue: str = "open", fault: str = "") -> Pull
 
     async with (
         TinyServer(github) as server,
-        GithubkitClient(server.url, given_token(TOKEN, "a test")) as client,
+        RunnerGitHub(server.url, AUTH) as client,
     ):
         return await Pulls(client, server.url, str).open(IssueRef(REPO, 1), "ecos/1", "T", "B")
 

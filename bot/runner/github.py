@@ -1,0 +1,150 @@
+"""Sends the runner's calls to GitHub with githubkit, which waits for a rate limit and then repeats the request.
+
+docs/dev/decisions/0010-dependencies.md says which parts of githubkit are left out, and why.
+"""
+
+import asyncio
+import json
+import re
+import time
+from collections.abc import AsyncGenerator
+from contextlib import asynccontextmanager
+from datetime import timedelta
+from typing import Self
+
+import httpx
+from githubkit import GitHubCore
+from githubkit.exception import GitHubException, RateLimitExceeded, RequestError, RequestFailed
+from githubkit.retry import RetryOption
+from githubkit.throttling import LocalThrottler
+
+from bot.github.app_auth import UserAuth
+from bot.github.http import API_VERSION, build_transport, decode_json, is_same_origin, remove_token
+from bot.github.limits import is_limit
+from bot.github.port import Answer, Call, NoAnswer, Outcome
+
+TIMEOUT_SECONDS = 30.0
+MOST_CONCURRENT_REQUESTS = 10
+MOST_RETRIES = 2
+UNNAMED_LIMIT_SECONDS = 60
+"""GitHub asks for this wait after a rate limit that names no time."""
+LONGEST_WAIT_SECONDS = 120
+"""During a longer rate limit, calls fail without a request, so that the runner gives its issues back."""
+LONGEST_LIMIT_SECONDS = 3600
+
+
+class RedirectToOtherHost(Exception):
+    """The request was not sent there."""
+
+
+class _StillLimited(Exception):
+    """The request was not sent, since a rate limit lasts too long to wait for."""
+
+
+class _Throttler(LocalThrottler):
+    """Holds back the requests of all slots during a rate limit, and limits the time of each request."""
+
+    _limited_until = 0.0
+
+    def hold_requests(self, seconds: float) -> None:
+        self._limited_until = max(self._limited_until, time.monotonic() + seconds)
+
+    @asynccontextmanager
+    async def async_acquire(self, request: httpx.Request) -> AsyncGenerator[None, None]:
+        async with super().async_acquire(request):
+            while (seconds := self._limited_until - time.monotonic()) > 0:
+                if seconds > LONGEST_WAIT_SECONDS:
+                    raise _StillLimited
+                await asyncio.sleep(seconds)
+            async with asyncio.timeout(TIMEOUT_SECONDS):
+                yield
+
+
+class RunnerGitHub:
+    """GitHub, called as the user. Open it with ``async with`` before starting the tasks that share it."""
+
+    def __init__(self, api_url: str, auth: UserAuth) -> None:
+        self._url = httpx.URL(api_url)
+        self._auth = auth
+        self._throttler = _Throttler(MOST_CONCURRENT_REQUESTS)
+        self._kit = GitHubCore(
+            base_url=api_url,
+            user_agent="ecos",
+            async_transport=build_transport(self._url),
+            async_event_hooks={"request": [self._authorize], "response": [_repair_limit_headers]},
+            http_cache=False,
+            throttler=self._throttler,
+            auto_retry=self._decide_retry,
+        )
+
+    async def __aenter__(self) -> Self:
+        await self._kit.__aenter__()  # type: ignore[no-untyped-call]
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self._kit.__aexit__()
+
+    async def send(self, call: Call) -> Outcome:
+        """Send a call. It is repeated only if it had no effect: after a rate limit, or with a renewed token."""
+        token = self._auth.token
+        outcome = await self._send_request(call)
+        if _is_unauthorized(outcome) and await self._auth.renewed(token):
+            outcome = await self._send_request(call)
+        return NoAnswer(self._auth.refusal, sent=False) if _is_unauthorized(outcome) else outcome
+
+    async def _send_request(self, call: Call) -> Outcome:
+        try:
+            response = await self._kit.arequest(
+                call.method,
+                call.path,
+                params=call.query or None,
+                # ASCII escapes can contain even a lone surrogate, for which UTF-8 would raise.
+                content=None if call.body is None else json.dumps(dict(call.body)),
+                headers={"X-GitHub-Api-Version": API_VERSION, "Content-Type": "application/json"},
+            )
+        except RequestFailed as failure:
+            response = failure.response
+        except RequestError as error:
+            # Its message may quote a header.
+            return NoAnswer(type(error.exc).__name__, sent=True)
+        except TimeoutError:
+            return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
+        except _StillLimited:
+            return Answer(429)
+        return self._read_answer(response.raw_response)
+
+    def _read_answer(self, response: httpx.Response) -> Answer:
+        content: bytes | None = response.content
+        if not response.is_success:
+            content = remove_token(self._auth.token.value, content)
+        return Answer(response.status_code, dict(response.headers), decode_json(content))
+
+    async def _authorize(self, request: httpx.Request) -> None:
+        """Add the current token. This also runs for each redirect."""
+        if not is_same_origin(request.url, self._url):
+            raise RedirectToOtherHost
+        request.headers["Authorization"] = f"Bearer {self._auth.token.value}"
+
+    def _decide_retry(self, error: GitHubException, retries: int) -> RetryOption:
+        """Retry after rate limits only. After an error of the server, a write may have had its effect."""
+        if isinstance(error, RateLimitExceeded):
+            # githubkit would take 0 for a minute.
+            seconds = min(max(error.retry_after.total_seconds(), 1), LONGEST_LIMIT_SECONDS)
+        elif isinstance(error, RequestFailed) and is_limit(self._read_answer(error.exc.response)):
+            seconds = UNNAMED_LIMIT_SECONDS  # githubkit knows a limit only by its headers
+        else:
+            return RetryOption(do_retry=False)
+        self._throttler.hold_requests(seconds)
+        may_retry = retries < MOST_RETRIES and seconds <= LONGEST_WAIT_SECONDS
+        return RetryOption(may_retry, timedelta(seconds=seconds))
+
+
+async def _repair_limit_headers(response: httpx.Response) -> None:
+    """Replace the times that githubkit cannot read, such as the date that a proxy sends."""
+    name = "retry-after" if "retry-after" in response.headers else "x-ratelimit-reset"
+    if not re.fullmatch("[0-9]{1,10}", response.headers.get(name, "0")):
+        response.headers["retry-after"] = str(UNNAMED_LIMIT_SECONDS)
+
+
+def _is_unauthorized(outcome: Outcome) -> bool:
+    return isinstance(outcome, Answer) and outcome.status == 401

@@ -1,0 +1,119 @@
+"""How the runner's calls reach GitHub: rate limits, redirects, proxies and the token."""
+
+import asyncio
+import time
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+
+import pytest
+
+from bot.errors import Outage
+from bot.github import http
+from bot.github.app_auth import UserAuth, given_token
+from bot.github.port import Answer, Call, NoAnswer
+from bot.runner import github as runner_github
+from bot.runner.github import RunnerGitHub
+from bot.runner.pulls import Pulls
+from bot.vocabulary import DAY, Instant, IssueRef, RepoName
+from tests.github.tiny_server import Asked, Say, TinyServer
+
+pytestmark = pytest.mark.anyio
+READ = Call(None, "GET", "/repos/acme/api")
+WRITE = Call(None, "POST", "/repos/acme/api/pulls", body={"title": "Été \ud800"})
+SECONDARY_LIMIT = Say(403, {"message": "You have exceeded a secondary rate limit."})
+
+
+@asynccontextmanager
+async def connect(*answers: Say) -> AsyncIterator[tuple[RunnerGitHub, TinyServer]]:
+    """Connect to a server that gives these answers in turn, and then none."""
+    waiting = asyncio.Queue[Say]()
+    for answer in answers:
+        waiting.put_nowait(answer)
+
+    async def give_answer(_: Asked) -> Say:
+        return await waiting.get()
+
+    renewed = given_token("the-second-token", "gh")
+    auth = UserAuth(
+        given_token("the-first-token", "gh"), "gh", lambda: renewed, lambda: Instant(DAY)
+    )
+    async with TinyServer(give_answer) as server, RunnerGitHub(server.url, auth) as github:
+        yield github, server
+
+
+async def test_write_is_repeated_no_sooner_than_retry_after() -> None:
+    async with connect(Say(403, headers={"retry-after": "1"}), Say(201)) as (github, server):
+        began = time.monotonic()
+        await github.send(WRITE)
+    assert time.monotonic() - began >= 1
+    assert [asked.body for asked in server.asked] == [WRITE.body] * 2
+
+
+@pytest.mark.parametrize(
+    "limit",
+    [
+        Say(429, headers={"retry-after": "600"}),
+        Say(429, headers={"retry-after": "Wed, 21 Oct 2026 07:28:00 GMT"}),
+        Say(403, headers={"x-ratelimit-remaining": "0", "x-ratelimit-reset": "9999999999"}),
+        Say(403, headers={"x-ratelimit-remaining": "0", "x-ratelimit-reset": "soon"}),
+        SECONDARY_LIMIT,
+    ],
+)
+async def test_long_rate_limit_is_followed_by_no_request(
+    limit: Say, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(runner_github, "LONGEST_WAIT_SECONDS", 1)
+    async with connect(limit, limit) as (github, server):
+        for number in (1, 2):
+            with pytest.raises(Outage, match="rate limit"):
+                await Pulls(github, server.url, str).has_ended(IssueRef(RepoName("a", "b"), number))
+    assert len(server.asked) == 1
+
+
+@pytest.mark.parametrize(
+    ("error", "requests"), [(SECONDARY_LIMIT, 3), (Say(502), 1), (Say(403), 1)]
+)
+async def test_failed_write_is_repeated_only_for_a_rate_limit_and_only_twice(
+    error: Say, requests: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(runner_github, "UNNAMED_LIMIT_SECONDS", 0.01)
+    async with connect(error, error, error, Say(201)) as (github, server):
+        await github.send(WRITE)
+    assert len(server.asked) == requests
+
+
+async def test_redirect_is_followed_only_on_the_same_host() -> None:
+    async with connect(Say()) as (_, other):
+        renamed = Say(301, headers={"location": "/api/v3/repositories/7"})
+        async with connect(renamed, Say(301, headers={"location": other.url})) as (github, server):
+            assert isinstance(await github.send(READ), NoAnswer)
+    assert server.paths("GET") == [READ.path, "/repositories/7"]
+    assert other.asked == []
+
+
+async def test_refused_token_is_renewed_and_an_error_never_quotes_it() -> None:
+    async with connect(Say(401), Say(400, "Bad: the-second-token")) as (github, server):
+        answer = await github.send(READ)
+    assert server.asked[1].headers["authorization"] == "Bearer the-second-token"
+    assert isinstance(answer, Answer)
+    assert answer.body == "Bad: (removed)"
+
+
+async def test_request_to_a_silent_server_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runner_github, "TIMEOUT_SECONDS", 0.05)
+    async with connect() as (github, _):
+        assert await github.send(READ) == NoAnswer("no answer within 0.05 s", sent=True)
+
+
+@pytest.mark.parametrize("is_remote", [True, False])
+async def test_proxy_is_used_only_for_a_remote_github(
+    monkeypatch: pytest.MonkeyPatch, *, is_remote: bool
+) -> None:
+    async with connect(Say()) as (_, proxy):
+        monkeypatch.setenv("http_proxy", proxy.url.removesuffix("/api/v3"))
+        monkeypatch.setenv("no_proxy", "")
+        if is_remote:
+            monkeypatch.setattr(http, "LOOPBACK", ())
+        async with connect(Say()) as (github, _):
+            await github.send(READ)
+    assert bool(proxy.asked) == is_remote
