@@ -47,7 +47,7 @@ from bot.state.feature_tables.attempts import (
     need_of,
 )
 from bot.state.feature_tables.claims import CLAIMS, Claim, Holder, closers
-from bot.state.feature_tables.repairs import flaws, is_own_branch, repair_of
+from bot.state.feature_tables.repairs import flaws, is_own_branch, open_requests, repair_of
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
@@ -107,14 +107,18 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     most_time, most_cost = budget.allowance(run)
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
     begun = AttemptBegun(item, attempt, booking, call.plan, call.skills)
-    return Decision((*(_as_turn(fact, run) for fact in claimed), begun))
+    return Decision((*(_as_turn(fact, run, state) for fact in claimed), begun))
 
 
-def _as_turn(fact: Fact, run: Run) -> Fact:
-    """The count of repairs follows that of turns, which an answer resets."""
-    if isinstance(fact, RepairNoted) and fact.repair:
-        return replace(fact, repair=replace(fact.repair, attempts=run.used.turns + 1))
-    return fact
+def _as_turn(fact: Fact, run: Run, state: State) -> Fact:
+    """Adapt the start of a repair to a runner. Its count follows that of turns, which an answer resets."""
+    if not isinstance(fact, RepairNoted) or fact.repair is None:
+        return fact
+    # A request that outlasted the last repair stays unbound to a commit: ecos may yet learn of that repair's
+    # push. The runner itself reports when it has answered.
+    requests = tuple(open_requests(fact.item, state))
+    repair = replace(fact.repair, attempts=run.used.turns + 1, requests=requests)
+    return replace(fact, repair=repair)
 
 
 def _asked(call: StartCalled | EndCalled, need: Need, by: Holder, item: IssueId) -> Decision:

@@ -6,9 +6,11 @@ from typing import Any
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
+from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.record.clients import Ending
-from tests.features.claims.harness import AgentHarness
-from tests.replica.harness import place
+from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.replica.harness import place, seeded_store
+from tests.replica.virtual import Course
 
 PROFILE, CHORE, NUMBER = "coder", "WAZAA#31", 60
 WAZAA = place(CHORE).repo
@@ -74,3 +76,17 @@ class RunHarness(AgentHarness):
     def listing(self) -> runs.Listing:
         result: runs.Listing = self.ask(runs.List())
         return result
+
+
+class _PollingHarness(RunHarness):
+    def settle(self) -> None:
+        self.wait(3 * MINUTE)
+
+
+def start_polling(parts: int = 1, token: str | None = "ghp_anna") -> RunHarness:
+    """Start a harness whose bot polls, with a personal token or else as an App."""
+    store = seeded_store()
+    tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
+    store = replace(store, user_tokens=store.user_tokens.update(tokens))
+    course = Course(limits=Limits(polling=Polling()), token=token)
+    return _PollingHarness(parts, course=course, store=store)

@@ -1,39 +1,25 @@
 """Runs with polling, and in a group whose leader changes."""
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
 
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Limits, Polling
 from tests.features.claims.group import GroupHarness
-from tests.features.claims.harness import MINUTE
-from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
-from tests.replica.harness import seeded_store
-from tests.replica.virtual import Course
-
-pytestmark = pytest.mark.long
-
-
-class Polled(RunHarness):
-    def settle(self) -> None:
-        self.wait(3 * MINUTE)
+from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness, start_polling
 
 
 class Group(RunHarness, GroupHarness):
     pass
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("token", ["ghp_anna", None], ids=["token", "App"])
 def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(
     token: str | None,
 ) -> None:
-    store = seeded_store()
-    tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
-    store = replace(store, user_tokens=store.user_tokens.update(tokens))
-    harness = Polled(3, course=Course(limits=Limits(polling=Polling()), token=token), store=store)
+    harness = start_polling(3, token)
     jobs = [harness.job(slot, lasting=3_600) for slot in (1, 2, 3)]
     for nth, job in enumerate(jobs):
         harness.deliver(job, NUMBER + nth)
@@ -50,6 +36,7 @@ def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(
     assert harness.warnings == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("delay", [0, 15, 130])
 def test_slots_at_several_members_pass_no_limit_when_the_leader_changes(delay: int) -> None:
     group = Group(4)

@@ -148,6 +148,7 @@ def test_a_transferred_issue_has_one_comment() -> None:
     ("ending", "said"),
     [
         (Ending.SIGN_IN, f"is not signed in. Sign in, and run `ecos run resume {PROFILE}`"),
+        (Ending.SIGNING, "the commit could not be signed"),
         (Ending.PUSH_FAILED, "the push or the pull request failed"),
     ],
 )
