@@ -49,6 +49,11 @@ fast:
     assert fast.setup_for("acme/web") == (("npm", "ci"), ("npm", "run", "build"))
 
 
+def test_allowed_paths_are_read_as_git_writes_them(tmp_path: Path) -> None:
+    profile = read(tmp_path, r"claude: {allow: [./.env, tests\keys\*.pem, vendor/]}")["claude"]
+    assert profile.allow == (".env", "tests/keys/*.pem", "vendor/*")
+
+
 MISTAKES = {
     "test: pytest -q": "ecos uses no shell",
     "tests: [pytest]": "did you mean test?",
@@ -62,6 +67,8 @@ MISTAKES = {
     f"environment: {{A: ghp_{'a' * 36}}}": "no credential for GitHub",
     "limits: {dollars: '2,50'}": "such as 5 or 2.50",
     "limits: {slots: 51}": "at most 50 slots",
+    "success_codes: [ok]": "write an exit code",
+    "allow: [../.env]": "from the repository's root",
     "silence: 10": "such as 30s",
     "repositories: {web: {test: [x]}}": "with its owner",
     "bubblewrap: {read: [bin]}": "whole path",

@@ -47,6 +47,41 @@ async def test_how_an_agent_ended(tmp_path: Path, script: str, kind: str, detail
     assert (ending.kind, ending.detail) == (kind, detail)
 
 
+@pytest.mark.parametrize(
+    ("script", "kind"),
+    [
+        ("exit 2", "exited"),
+        ("exit 0", "exited"),
+        ("exit 1", "crashed"),
+        ("echo 'not logged in' >&2; exit 2", "sign-in"),
+        ("""echo '{"type": "result", "is_error": true}'; exit 0""", "crashed"),
+        ("""echo '{"type": "result", "is_error": true}'; exit 2""", "crashed"),
+    ],
+)
+async def test_success_code_counts_unless_the_agent_reports_an_error(
+    tmp_path: Path, script: str, kind: str
+) -> None:
+    job = job_of(tmp_path, command=sh(script), output="claude", success_codes=[2])
+    assert (await run_agent(job, "", Progress())).kind == kind
+
+
+async def test_success_code_does_not_make_the_tests_pass(tmp_path: Path) -> None:
+    job = job_of(tmp_path, command=["true"], test=sh("exit 2"), success_codes=[2])
+    assert (await run_tests(job)).kind == "crashed"
+
+
+async def test_agent_is_ended_when_its_minutes_are_used_up(tmp_path: Path) -> None:
+    job = job_of(tmp_path, command=["sleep", "20"])
+    assert (await run_agent(replace(job, minutes=0.001), "", Progress())).kind == "limit"
+
+
+async def test_agent_is_ended_when_it_reports_more_than_its_dollars(tmp_path: Path) -> None:
+    report = '{"info": {"model_stats": {"instance_cost": 2}}}'
+    command = [*sh(f"echo '{report}' > \"$0\"; sleep 20"), "{files}/mini.json"]
+    job = job_of(tmp_path, command=command, output="mini")
+    assert (await run_agent(replace(job, dollars=1), "", Progress())).kind == "limit"
+
+
 async def test_silence_ends_an_agent_and_is_no_time_alive(tmp_path: Path) -> None:
     progress = Progress()
     ending = await run_agent(

@@ -34,7 +34,6 @@ def test_parallel_attempts_share_the_money_of_a_day_and_a_deletion_resets_nothin
     assert harness.job().dollars_left == 2
 
 
-@long
 @pytest.mark.parametrize(
     ("limits", "started", "why"),
     [
@@ -55,7 +54,6 @@ def test_slots_that_ask_at_once_pass_no_limit(
     assert [why in result.message for result in results if not result.job] == [True] * (4 - started)
 
 
-@long
 def test_a_review_makes_room_for_the_next_pull_request() -> None:
     harness = RunHarness(2)
     harness.limit(open_pull_requests=1)
@@ -68,7 +66,6 @@ def test_a_review_makes_room_for_the_next_pull_request() -> None:
     assert harness.next().job
 
 
-@long
 def test_a_limit_that_is_lowered_stops_a_running_agent() -> None:
     harness = RunHarness()
     job = harness.job()
@@ -79,7 +76,6 @@ def test_a_limit_that_is_lowered_stops_a_running_agent() -> None:
     assert harness.end(job, Ending.LIMIT, seconds=91).asked
 
 
-@long
 def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance() -> None:
     harness = RunHarness()
     harness.limit(dollars=3)
@@ -93,7 +89,6 @@ def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance
     assert (harness.listing().runs[0].dollars, harness.listing().runs[0].needs) == (3, "dollars")
 
 
-@long
 def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=1)
@@ -108,7 +103,6 @@ def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
     assert harness.job().dollars_left == 1
 
 
-@long
 def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None:
     harness = RunHarness(2)
     for minutes in (1, 2, 4, 8):
@@ -123,7 +117,6 @@ def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None
     assert harness.job(runner="desktop")
 
 
-@long
 def test_an_agent_can_only_tighten_and_a_persons_limit_beats_the_file() -> None:
     harness = RunHarness()
     harness.ask(runs.Set(PROFILE, runs.Limits(minutes=10), paused=True))
@@ -166,7 +159,6 @@ def test_no_order_of_starts_ends_and_crashes_passes_a_limit(seed: int) -> None:
     assert all(len(costs) <= 2 and sum(costs) < 3.001 for costs in spent.values())
 
 
-@long
 def test_an_attempt_keeps_the_limits_of_its_own_machines_file() -> None:
     harness = RunHarness(2)
     job = harness.job(limits=runs.Limits(dollars=2, attempts=1))
@@ -178,7 +170,6 @@ def test_an_attempt_keeps_the_limits_of_its_own_machines_file() -> None:
     assert not harness.end(other, Ending.CRASHED).asked
 
 
-@long
 def test_more_slots_take_nothing_from_what_a_running_agent_was_allowed() -> None:
     harness = RunHarness(2)
     harness.limit(slots=1, daily_dollars=20)
@@ -189,7 +180,6 @@ def test_more_slots_take_nothing_from_what_a_running_agent_was_allowed() -> None
     assert harness.next(2).reason == "daily_dollars"
 
 
-@long
 def test_no_attempt_is_spent_on_the_last_seconds_of_a_limit() -> None:
     """An agent that is ended at its limit is charged only up to its last output."""
     harness = RunHarness(2)

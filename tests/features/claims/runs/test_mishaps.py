@@ -12,8 +12,6 @@ from bot.vocabulary import DAY
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
 
-pytestmark = pytest.mark.long
-
 
 def charged(harness: RunHarness) -> tuple[float, float]:
     """To the issue, and to the day."""
@@ -65,6 +63,7 @@ def test_a_late_cost_below_its_estimate_gives_nothing_back_to_another_day() -> N
     assert charged(harness) == (1, 0)
 
 
+@pytest.mark.long
 def test_a_pull_request_that_github_does_not_show_holds_up_no_other_work() -> None:
     harness = RunHarness(2)
     harness.deliver(first := harness.job())
@@ -83,6 +82,7 @@ def test_a_pull_request_that_github_does_not_show_holds_up_no_other_work() -> No
     assert harness.job(2).pull_request == NUMBER
 
 
+@pytest.mark.long
 def test_the_listing_has_a_runner_and_a_stop_without_any_attempt() -> None:
     harness = RunHarness()
     harness.says("anna", harness.issue, "/ecos stop")
@@ -95,6 +95,7 @@ def test_the_listing_has_a_runner_and_a_stop_without_any_attempt() -> None:
     ]
 
 
+@pytest.mark.long
 def test_rights_that_github_hides_are_named_and_not_asked_for_each_author(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

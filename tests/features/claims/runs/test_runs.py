@@ -63,7 +63,6 @@ def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -
     assert not harness.end(job, Ending.NO_CHANGE).asked
 
 
-@long
 def test_checks_and_reviews_start_two_turns_in_any_slot_and_then_a_question() -> None:
     harness = RunHarness()
     harness.deliver(harness.job())
@@ -107,7 +106,6 @@ def test_a_conflict_alone_starts_a_turn() -> None:
     assert harness.next().job is None
 
 
-@long
 def test_a_pull_request_that_a_person_closed_is_not_opened_again_unasked() -> None:
     harness = RunHarness()
     harness.deliver(harness.job())
@@ -119,7 +117,6 @@ def test_a_pull_request_that_a_person_closed_is_not_opened_again_unasked() -> No
     assert harness.job().attempt == 2
 
 
-@long
 @pytest.mark.parametrize(
     ("change", "stop"),
     [
@@ -157,7 +154,6 @@ def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: Endi
     assert (listing.profiles[0].seconds, listing.profiles[0].running) == (60, 0)
 
 
-@long
 def test_a_stop_needs_rights_and_lasts_until_a_release() -> None:
     harness = RunHarness()
     job = harness.job()
@@ -174,7 +170,6 @@ def test_a_stop_needs_rights_and_lasts_until_a_release() -> None:
     assert harness.listing().runs[0].needs == "stopped"
 
 
-@long
 def test_only_what_a_person_with_rights_wrote_or_approved_is_taken() -> None:
     harness = RunHarness()
     harness.says("anna", harness.issue, "/ecos stop")
@@ -191,7 +186,6 @@ def test_only_what_a_person_with_rights_wrote_or_approved_is_taken() -> None:
     assert harness.next().job is None
 
 
-@long
 def test_the_label_of_the_policy_and_the_skills_of_the_profile_count() -> None:
     rules = AgentRules(label="agent-ready", obey_roster=True)
     harness = RunHarness(3, policy=replace(policy(), agent_rules=rules))
@@ -226,7 +220,6 @@ def test_a_slot_gets_its_attempt_back_and_each_call_may_be_repeated() -> None:
     assert harness.next(limits=runs.Limits(slots=0)).reason == "no-slot"
 
 
-@long
 @pytest.mark.parametrize("meanwhile", ["nothing", "opened", "deleted"])
 def test_the_attempt_of_a_runner_that_is_gone_is_ended_and_charged(meanwhile: str) -> None:
     harness = RunHarness()
@@ -274,7 +267,6 @@ def test_a_preview_claims_nothing_and_obeys_the_limits() -> None:
         harness.ask(asked)
 
 
-@long
 def test_the_agents_token_neither_renews_the_claim_nor_reads_what_outsiders_wrote() -> None:
     harness = RunHarness()
     job = harness.job(lasting=3_600)
@@ -304,7 +296,6 @@ def test_no_runner_waits_for_the_conflicts_of_another_profiles_pull_request() ->
     assert not harness.ask(runs.Next("other", "desktop", plan=harness.plan)).more
 
 
-@long
 def test_an_attempt_is_not_resumed_after_an_outsider_edited_its_issue() -> None:
     harness = RunHarness()
     harness.says("anna", harness.issue, "/ecos stop")

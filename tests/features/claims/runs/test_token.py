@@ -27,7 +27,6 @@ def test_only_six_tools_take_it() -> None:
     assert {name for name, operation in OPERATIONS.items() if operation.for_runs} == ALLOWED
 
 
-@pytest.mark.long
 async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> None:
     async with (
         sandbox(tmp_path) as life,

@@ -195,7 +195,6 @@ def test_a_mistake_files_nothing_and_can_be_corrected(old: str, new: str, reply:
     assert len(world.filed()) == 3
 
 
-@long
 def test_the_approver_must_have_seen_this_version_and_may_write_in_each_repository() -> None:
     world = proposed()
     world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
@@ -210,7 +209,6 @@ def test_the_approver_must_have_seen_this_version_and_may_write_in_each_reposito
     assert [one.at.repo for one in world.filed()] == [world.id(HERE).repo] * 2
 
 
-@long
 def test_a_changed_plan_a_pull_request_and_a_plan_without_lines_get_no_issues() -> None:
     world = proposed()
     world.rewrite("anna", HERE, "Only prose.")
