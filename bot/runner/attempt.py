@@ -5,7 +5,7 @@ Beats renew the claim meanwhile. Each stage is saved when it begins, so that a k
 
 import asyncio
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 from typing import Any, NamedTuple
@@ -18,10 +18,17 @@ from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import Log, end_of
-from bot.runner.description import body_of, title_of
+from bot.runner.delivery import Evidence, deliver, forget_summary, write_commit_message
 from bot.runner.folder import Saved, Stage
-from bot.runner.git.program import shown
-from bot.runner.git.workspace import ForeignCommits, NeedsPerson, Workspace
+from bot.runner.git.author import SigningFailed
+from bot.runner.git.workspace import (
+    Changes,
+    ForeignCommits,
+    NeedsPerson,
+    PullClosed,
+    Refused,
+    Workspace,
+)
 from bot.runner.parts import Event, Parts
 from bot.runner.prompt import Entry
 from bot.system.tasks import cancel, wait_for
@@ -33,11 +40,21 @@ UNRENEWED = 0.7
 """The part of that time without an answer after which the agent is stopped. A last beat and its end need the rest."""
 GRACE_SECONDS = 20
 """For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
+PUSHES = 3
+"""How often work is tested and a push is tried while people change the branch."""
+_INTERRUPTED = "the agent was interrupted"
 _CUT_SHORT = {
     "silent": Ending.SILENT,
     "limit": Ending.LIMIT,
     "sign-in": Ending.SIGN_IN,
     "quota": Ending.QUOTA,
+}
+_ENDINGS: dict[type[Exception], Ending] = {
+    launch.CannotStart: Ending.NO_PROGRAM,
+    ForeignCommits: Ending.FOREIGN_COMMITS,
+    NeedsPerson: Ending.WORKFLOW_FILES,
+    PullClosed: Ending.STOPPED,
+    SigningFailed: Ending.SIGNING,
 }
 _FAULTS: dict[Stage, Ending] = {
     "prepare": Ending.CLONE_FAILED,
@@ -55,6 +72,7 @@ class Result(NamedTuple):
     detail: str
     output: str = ""
     pull_request: int | None = None
+    broke_off: bool = False
 
 
 def _used(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
@@ -80,6 +98,8 @@ class Attempt:
         self._seconds_before, self._dollars_before = _used(job, self._files.read())
         self._stage: Stage = "prepare"
         self._ran = self._publishing = False
+        self._kept_in = ""
+        """The workspace, once it may have unpublished work."""
         self._beat_now = asyncio.Event()
         self._stop: asyncio.Future[Result] = asyncio.get_running_loop().create_future()
 
@@ -121,9 +141,20 @@ class Attempt:
     async def end(self, result: Result) -> None:
         """Tell the bot, which takes the issue back, or waits for its pull request."""
         name, token, pull = self._parts.profile.name, self.job.token, result.pull_request
-        end = runs.End(name, token, result.ending, self.seconds, self.dollars, pull, self._output())
+        end = runs.End(
+            name,
+            token,
+            result.ending,
+            self.seconds,
+            self.dollars,
+            pull,
+            self._output(),
+            result.broke_off,
+        )
         answer = await self._parts.bot.insist(END, end)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
+        if self._kept_in and pull is None and self._kept_in not in detail:
+            detail += f". The work is kept in {self._kept_in}"
         self._report(Event(event="ended", ending=result.ending, detail=detail))
 
     def _output(self) -> str:
@@ -218,50 +249,71 @@ class Attempt:
     async def _outcome(self) -> Result:
         try:
             return await self._attempt()
-        except launch.CannotStart as error:
-            return Result(Ending.NO_PROGRAM, str(error))
-        except ForeignCommits as error:
-            return Result(Ending.FOREIGN_COMMITS, str(error))
-        except NeedsPerson as error:
-            return Result(Ending.WORKFLOW_FILES, str(error))
+        except tuple(_ENDINGS) as error:
+            ending = next(_ENDINGS[kind] for kind in _ENDINGS if isinstance(error, kind))
+            return Result(ending, str(error))
         except Outage as error:
             return Result(_FAULTS[self._stage], str(error))
 
     def _remember(self, result: Result) -> None:
-        if result.ending in MACHINE_FAULTS:
+        is_fault = result.ending in MACHINE_FAULTS or result.ending is Ending.SIGNING
+        if is_fault or result.ending is Ending.REFUSED:
             with suppress(OSError), closing(Log(self._files.log)) as log:
                 log.add(result.detail)
-        held_up = result.ending in MACHINE_FAULTS and self._stage in ("judge", "push")
+        held_up = is_fault and self._stage in ("judge", "push")
         if result.ending in NOT_STARTED | INTERRUPTIONS and not held_up:
             return
         failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
         saved = replace(self._files.read(), failure=failure, output=result.output)
+        saved.broke_off &= result.ending is not Ending.PULL_REQUEST
         self._files.write(replace(saved, unpushed_turn=self.job.turn if held_up else None))
 
     async def _attempt(self) -> Result:
-        saved, job = self._files.read(), self.job
+        saved = self._files.read()
+        job = self.job
+        was_judging = saved.token == job.token and saved.stage in ("judge", "push")
         context = asyncio.create_task(self._context())
         try:
             workspace = await self._parts.workspace(job)
             await supervise.end_leftovers(self._launch(workspace))
-            if saved.token == job.token and saved.stage in ("judge", "push"):
-                return await self._judge(workspace, passed_before=saved.stage == "push")
-            if self.dollars is None and job.dollars_left is not None:
+            if was_judging:
+                self._stage = saved.stage
+            elif self.dollars is None and job.dollars_left is not None:
                 return Result(Ending.CRASHED, "its runner was killed, and the cost is not known")
-            conflicts = await workspace.prepare()
-            if workspace.needs_setup and self._parts.profile.setup_for(job.repository):
-                if failure := await self._set_up(workspace):
-                    return failure
-                conflicts = conflicts and await workspace.prepare()
-            unpushed = saved.unpushed_turn == job.turn
+            unfinished = (
+                await self._assess(workspace) if saved.before and workspace.commit else None
+            )
+            if unfinished and was_judging:
+                return unfinished
+            conflicts = await self._prepare(workspace)
+            if failure := await self._set_up(workspace):
+                return failure
+            if was_judging:
+                return await self._judge(
+                    workspace, await context, passed_before=saved.stage == "push"
+                )
+            unpushed = saved.unpushed_turn == job.turn and not workspace.set_aside
             if not conflicts and (unpushed or job.needs_repair == ("conflicts",)):
-                result = await self._judge(workspace, passed_before=True)
-                if result.ending is not Ending.TESTS_FAILED:
+                result = await self._judge(workspace, await context, passed_before=True)
+                if result.ending not in (Ending.TESTS_FAILED, Ending.REFUSED):
                     return result
                 self._remember(result)
-            return await self._work(workspace, self._parts.prompt(job, await context, conflicts))
+            return await self._work(workspace, await context, conflicts)
         finally:
             await cancel(context)
+
+    async def _prepare(self, workspace: Workspace) -> tuple[str, ...]:
+        branch = workspace.branch
+        conflicts = await workspace.prepare()
+        if workspace.set_aside:
+            detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside}"
+            self._report(Event(event="notice", detail=detail))
+        if workspace.branch != branch:  # What earlier attempts did is not on the new branch.
+            self._update(failure="", output="", broke_off=False)
+        return conflicts
+
+    def _update(self, **fields: Any) -> None:
+        self._files.write(replace(self._files.read(), **fields))
 
     async def _context(self) -> Entry:
         """The agent's own token sees only what the issue's readers may. It ends with the claim."""
@@ -276,6 +328,9 @@ class Attempt:
         return self._parts.launch(self.job, workspace)
 
     async def _set_up(self, workspace: Workspace) -> Result | None:
+        """Run the set-up command, if there is one and it is due. Returns a result if it fails."""
+        if not workspace.needs_setup or not self._parts.profile.setup_for(self.job.repository):
+            return None
         self.activity = "setting up"
         await workspace.begin_set_up()
         ended = await supervise.run_setup(self._launch(workspace))
@@ -284,56 +339,104 @@ class Attempt:
         await workspace.set_up_done()
         return None
 
-    async def _work(self, workspace: Workspace, prompt: str) -> Result:
-        """The exit code only explains a failure."""
-        await self._check_claim()  # its beat brings the fingerprints before the agent's first call
+    async def _work(self, workspace: Workspace, context: Entry, conflicts: Sequence[str]) -> Result:
+        """Run the agent, then check, test and push its changes."""
+        await self._check_claim()  # Its beat brings the fingerprints before the agent's first call.
+        prompt = self._parts.prompt(self.job, context, conflicts)
+        forget_summary(self._parts, self.job)
+        self._update(before=workspace.commit, error=_INTERRUPTED, unpushed_turn=None)
+        self._kept_in = str(workspace.path)
         self._begin("agent", "working")
         ended = await supervise.run_agent(self._launch(workspace), prompt, self.progress)
+        self._update(error="" if ended.kind == "exited" else ended.detail)
         if self._stop.done():
             return self._stop.result()
         if ended.kind in _CUT_SHORT:
             return Result(_CUT_SHORT[ended.kind], ended.detail)
-        result = await self._judge(workspace)
+        self._begin("judge", "testing")
+        if unfinished := await self._assess(workspace):
+            await self._check_claim()
+            return unfinished
+        result = await self._judge(workspace, context)
         if ended.kind == "crashed" and result.ending in (Ending.NO_CHANGE, Ending.TESTS_FAILED):
             return Result(Ending.CRASHED, f"{ended.detail}, and {result.detail}", result.output)
         return result
 
-    async def _judge(self, workspace: Workspace, *, passed_before: bool = False) -> Result:
-        """``passed_before``: the agent has done its part, and it may be on GitHub already."""
-        self._begin("push" if passed_before else "judge", "testing")
-        changes = await workspace.collect()
-        if changes.lfs:
-            files = shown(", ".join(changes.lfs))
-            return Result(
-                Ending.TESTS_FAILED, f"changes to Git LFS files cannot be pushed: {files}"
-            )
-        same = not (changes.edited or passed_before)
-        if not changes.files or (same and (self.job.turn or await self._is_closed(workspace))):
-            await self._check_claim()  # it may have asked a question
-            return Result(Ending.NO_CHANGE, "nothing was changed")
-        if changes.conflicts:
-            return Result(Ending.TESTS_FAILED, "conflict markers are left")
-        if tested := bool(self._parts.profile.test_for(self.job.repository)):
-            async with workspace.testing():
-                ended = await supervise.run_tests(self._launch(workspace))
-            if ended.kind != "exited":
-                await self._check_claim()
-                return Result(Ending.TESTS_FAILED, ended.detail, ended.output)
-        self._begin("push", "pushing")
-        if self.job.turn and await self._is_closed(workspace):
-            return Result(Ending.STOPPED, "its pull request was closed meanwhile")
+    async def _assess(self, workspace: Workspace) -> Result | None:
+        """Note whether the last agent left the work unfinished. Returns a result if the next attempt goes on with it.
+
+        That is so after an agent that changed something and broke off, unless no attempt is left.
+        """
+        saved = self._files.read()
+        # Most agents finish, after none that broke off. Then it does not matter what they changed.
+        has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(
+            saved.before
+        )
+        self._update(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
+        # An agent that reports no cost is charged all that the issue has left.
+        is_last = self.job.is_last or (self.dollars is None and self.job.dollars_left is not None)
+        if saved.error and has_changed and not is_last:
+            return Result(Ending.CRASHED, f"{saved.error}, so the work may be unfinished")
+        return None
+
+    async def _judge(
+        self, workspace: Workspace, context: Entry, *, passed_before: bool = False
+    ) -> Result:
+        """Check, test and publish the work. ``passed_before``: it needs no agent, and may be on GitHub already."""
+        try:
+            for _ in range(PUSHES):
+                self._begin("push" if passed_before else "judge", "testing")
+                changes = await workspace.collect()
+                self._kept_in = str(workspace.path) if changes.edited or changes.findings else ""
+                workspace.refuse_findings(changes)
+                if not changes.files or (self.job.turn and not (changes.edited or passed_before)):
+                    await self._check_claim()  # it may have asked a question
+                    return Result(Ending.NO_CHANGE, "nothing was changed")
+                evidence = await self._gather_evidence(workspace)
+                if result := await self._test(workspace) or await self._publish(
+                    workspace, changes, context, evidence
+                ):
+                    return result
+                if failure := await self._set_up(workspace):
+                    return failure
+        except Refused as refusal:
+            self._publishing = False
+            await self._check_claim()
+            return Result(Ending.REFUSED, str(refusal))
+        raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
+
+    async def _gather_evidence(self, workspace: Workspace) -> Evidence:
+        return Evidence(
+            broke_off=self._files.read().broke_off,
+            ignored=await workspace.find_ignored_sources(),
+            template="" if self.job.turn else await workspace.read_template(),
+        )
+
+    async def _test(self, workspace: Workspace) -> Result | None:
+        """Run the tests, if there are any. Returns a result if they fail."""
+        if not self._parts.profile.test_for(self.job.repository):
+            return None
+        async with workspace.testing():
+            ended = await supervise.run_tests(self._launch(workspace))
+        if ended.kind == "exited":
+            return None
         await self._check_claim()
-        return await self._publish(workspace, tested=tested)
+        return Result(Ending.TESTS_FAILED, ended.detail, ended.output)
 
-    async def _is_closed(self, workspace: Workspace) -> bool:
-        """Whether a person has merged or rejected the branch's pull request."""
-        pull = await self._parts.pulls.newest(workspace.ref.repo, workspace.branch)
-        return pull is not None and pull.state != "open"
-
-    async def _publish(self, workspace: Workspace, *, tested: bool) -> Result:
-        job, self._publishing = self.job, True
-        await workspace.push()
-        body = body_of(job, self._parts.profile.name, tested=tested)
-        pull = await self._parts.pulls.open(workspace.ref, workspace.branch, title_of(job), body)
-        detail = f"{'opened' if pull.created else 'updated'} {job.repository}#{pull.number}"
-        return Result(Ending.PULL_REQUEST, detail, pull_request=pull.number)
+    async def _publish(
+        self, workspace: Workspace, changes: Changes, context: Entry, evidence: Evidence
+    ) -> Result | None:
+        """Push, and open the pull request. Returns ``None`` if the branch has changed, so that the tests are stale."""
+        self._begin("push", "pushing")
+        await self._check_claim()
+        self._publishing = True  # From here on, stop() lets the push finish.
+        if not await workspace.publish(changes, write_commit_message(self._parts, self.job)):
+            self._publishing = False
+            return None
+        pull = await deliver(self._parts, self.job, workspace, context, evidence)
+        detail = f"{'opened' if pull.created else 'updated'} {self.job.repository}#{pull.number}"
+        if evidence.broke_off:
+            detail += ", although the agent broke off"
+        return Result(
+            Ending.PULL_REQUEST, detail, pull_request=pull.number, broke_off=evidence.broke_off
+        )

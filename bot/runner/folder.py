@@ -42,6 +42,12 @@ class Saved:
     failure: str = ""
     output: str = ""
     unpushed_turn: int | None = None
+    before: str = ""
+    """The workspace's commit when the last agent started; empty once that agent's work was looked at."""
+    error: str = ""
+    """Why the last agent did not finish. It is set while the agent runs, since the runner may be killed."""
+    broke_off: bool = False
+    """The last agent that changed anything did not finish."""
 
 
 class IssueFiles:

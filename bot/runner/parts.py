@@ -12,6 +12,7 @@ from bot.runner.agents.profiles import Profile
 from bot.runner.agents.summary import Summary
 from bot.runner.connection import Connection
 from bot.runner.folder import Folder
+from bot.runner.git.check import Rules
 from bot.runner.git.program import check_git
 from bot.runner.git.workspace import Workspace, Workspaces
 from bot.runner.prompt import Entry, Situation, prompt_for
@@ -64,7 +65,8 @@ class Parts:
 
     async def workspace(self, job: Job) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
-        return await self.workspaces.of(ref, job.title, job.branch)
+        rules = Rules(self.secrets(job), self.profile.allow)
+        return await self.workspaces.of(ref, job.title, job.branch, rules)
 
     def launch(self, job: Job, workspace: Workspace) -> launch.Job:
         """How the profile's commands run for ``job``."""

@@ -186,6 +186,8 @@ class Runner:
                     with closing(lock):
                         await workspace.remove()
                         files.remove()
+                    if workspace.set_aside:
+                        self._notice(f"Unpublished work on {item} is kept in {workspace.set_aside}")
             except (Outage, OSError) as error:
                 self._notice(f"The workspace of {item} was not removed: {error}")
 

@@ -33,6 +33,9 @@ def is_link(path: Path) -> bool:
 
 def remove_tree(path: Path) -> None:
     """A file or a folder, if it exists, and even if parts of it are read-only. No link is followed."""
+    if sys.platform == "win32" and not str(path.absolute()).startswith("\\\\"):
+        # Only with this prefix can Windows name a file called `nul`, or a path of over 260 characters.
+        path = Path("\\\\?\\" + os.path.normpath(path.absolute()))
     waiting, emptied = [path] if os.path.lexists(path) else [], []
     while waiting:
         one = waiting.pop()

@@ -84,7 +84,7 @@ async def test_each_merge_starts_the_next_issue(lab: Lab) -> None:
 @in_lab
 async def test_the_diff_and_the_tests_decide_and_not_the_exit_code(lab: Lab) -> None:
     rude, idle, sloppy = (lab.open("api", title) for title in ("Rude", "Idle", "Sloppy"))
-    lab.scripts.set(rude, Step(exit_code=3))
+    lab.scripts.set(rude, Step(exit_code=3), Step(write={}, exit_code=3))
     lab.scripts.set(idle, Step(write={}), Step(write={}, exit_code=1), Step())
     lab.scripts.set(sloppy, Step(write={"a": "BROKEN", "kept": "1"}), Step(write={"a": "good"}))
     await lab.stage.rest()
@@ -94,7 +94,7 @@ async def test_the_diff_and_the_tests_decide_and_not_the_exit_code(lab: Lab) -> 
         await lab.until(lambda: runner.ended, runner)
 
     assert runner.process.returncode == 0
-    assert endings(runner, rude) == ["pull-request"]
+    assert endings(runner, rude) == ["crashed", "pull-request"]
     assert endings(runner, idle) == ["no-change", "crashed", "pull-request"]
     assert endings(runner, sloppy) == ["tests-failed", "pull-request"]
     assert "> FAILED a" in lab.scripts.starts(sloppy)[1].prompt

@@ -1,4 +1,4 @@
-"""The runner's own bare clone of a repository. No agent writes here, so here work is judged and pushed.
+"""The runner's own bare clone of a repository. No agent writes here, so here work is checked and pushed.
 
 ``refs/remotes/origin/`` is GitHub's state, and ``refs/heads/`` the work of agents. No object is ever pruned: working
 trees borrow them, and the reflog has the commits that an agent has rewritten.
@@ -7,21 +7,27 @@ trees borrow them, and the reflog has the commits that an agent has rewritten.
 import asyncio
 import base64
 import itertools
-from collections.abc import Callable
-from dataclasses import dataclass
+import re
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from bot.runner.git.program import Git, GitFailed, names, shown, together
+from bot.runner.git.diff import read_diff
+from bot.runner.git.program import Git, GitFailed, names, shown
+from bot.runner.git.record import Record
 from bot.runner.pulls import Remote
 from bot.system.files import remove_file, remove_tree, replace_file
+from bot.text.secrets import Secrets
 
 PREFIX = "ecos/"
 """Of the branches that the runner names."""
 ORIGIN = "refs/remotes/origin/"
-MERGED = "Bring in "
-"""Begins the subject of a merge that had no conflicts, and so is no work of an agent."""
-_MOST_JUDGED = 16
-_WORKFLOWS = ":(icase).github/workflows"
+_TEMPLATE = re.compile(r"(?:\.github/|docs/)?pull_request_template(?:\.md|\.txt)?", re.IGNORECASE)
+_ABOUT_CONTENT = re.compile(
+    r"\bGH00[1289]\b|push protection|contain secrets|file (?:path|size|extension)|too large",
+    re.IGNORECASE,
+)
+"""GitHub's reasons that an agent can remove. A rule about addresses, signatures or branch names is none."""
+_LONGEST_REASON = 3_000
 _SETTINGS = {
     "core.logAllRefUpdates": "always",
     "gc.autoDetach": "false",
@@ -36,26 +42,29 @@ _NETWORK = {
     "http.lowSpeedLimit": "1",
     "http.lowSpeedTime": "60",
     "push.followTags": "false",
+    "push.gpgSign": "false",
 }
 
 
-@dataclass(frozen=True, slots=True)
-class Changes:
-    """What the branch has at ``commit``.
+class PushRejected(GitFailed):
+    """GitHub answered, and did not take the commit."""
 
-    ``files`` differ from the default branch, and ``conflicts`` are those among them that still have conflict markers.
-    ``unpushed``: GitHub lacks the commit. ``edited``: it lacks more than merges that the runner made.
-    ``workflows``: the workflow files that a push would change, in any commit.
-    ``lfs``: changed files of Git LFS, which are only in the workspace.
-    """
+    @property
+    def is_stale(self) -> bool:
+        """Whether the branch on GitHub has changed."""
+        return "[rejected]" in self.output or "cannot lock ref" in self.output + self.errors
 
-    commit: str
-    files: tuple[str, ...]
-    unpushed: bool
-    edited: bool
-    workflows: tuple[str, ...]
-    conflicts: tuple[str, ...]
-    lfs: tuple[str, ...] = ()
+    def is_about_content(self, paths: Iterable[str]) -> bool:
+        """Whether the reason is about files, or names one of ``paths``."""
+        words = set(re.findall(r"[\w./-]*[./][\w./-]*\w", self.errors))
+        return bool(_ABOUT_CONTENT.search(self.errors)) or not words.isdisjoint(paths)
+
+    def describe(self, secrets: Secrets) -> str:
+        lines = (
+            line for line in secrets.mask(self.errors).splitlines() if line.startswith("remote:")
+        )
+        words = filter(None, (shown(line.removeprefix("remote:")).strip("—- ") for line in lines))
+        return " ".join(words)[:_LONGEST_REASON]
 
 
 class Clone:
@@ -66,7 +75,8 @@ class Clone:
         self._git, self._token = git, token
         self._turn, self._moments = asyncio.Lock(), itertools.count()
         self._fetched: dict[tuple[str, ...], tuple[int, dict[str, str]]] = {}
-        self._judged: dict[tuple[str, str, str], Changes] = {}
+        self.git = self._here(git)
+        """For commands that only read."""
 
     def _here(self, git: Git) -> Git:
         return git.at(self.folder, GIT_DIR=str(self.path)).with_settings(_SETTINGS)
@@ -79,16 +89,22 @@ class Clone:
         same = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
         return self._here(git).with_settings(_NETWORK | header | same)
 
-    async def fetch(self, remote: Remote, branch: str) -> dict[str, str]:
+    async def fetch(self, remote: Remote, branch: str = PREFIX, base: str = "") -> dict[str, str]:
         """The commit of each ref, once GitHub's are fetched. Slots that wait together share one fetch."""
-        others = () if branch.startswith(PREFIX) else (f"{branch}*",)
-        wanted, asked = (remote.default_branch, f"{PREFIX}*", *others), next(self._moments)
+        # A pattern, unlike a name, may match nothing.
+        others = (name for name in (branch, base) if name and name != remote.default_branch)
+        patterns = (f"{name}*" for name in others if not name.startswith(PREFIX))
+        wanted = (remote.default_branch, f"{PREFIX}*", *patterns)
+        asked = next(self._moments)
         async with self._turn:
             if self._fetched.get(wanted, (-1,))[0] < asked:
                 began = next(self._moments)
                 async with self._git.locked(self.folder / "git.lock") as git:
                     self._fetched[wanted] = began, await self._fetch(git, remote, wanted)
-            return self._fetched[wanted][1]
+            refs = self._fetched[wanted][1]
+        if base and ORIGIN + base not in refs:
+            raise GitFailed(f"its repository has no branch {base}")
+        return refs
 
     async def _fetch(self, git: Git, remote: Remote, wanted: tuple[str, ...]) -> dict[str, str]:
         if not self.path.exists():
@@ -132,67 +148,56 @@ class Clone:
         options = ("--quiet", "--no-tags", "--no-prune", "--no-write-fetch-head")
         await local("fetch", *options, "--", str(tree / ".git"), *specs)
 
-    async def forget(self, branch: str, pushed: str) -> None:
-        """Delete the branch if all of it was pushed, and pack the objects if that is due."""
+    async def put_away(self, record: Record) -> str:
+        """Delete the branch of a removed workspace. Returns the ref that keeps its unpublished work, if it has any.
+
+        Work that was never pushed stays on its branch, where a later attempt finds it.
+        """
+        branch = f"refs/heads/{record.branch}"
+        start = record.start or record.pushed
+        kept = ""
         async with self._turn, self._git.locked(self.folder / "git.lock") as locked:
-            git, ref = self._here(locked), f"refs/heads/{branch}"
-            self._unlock("*.lock")
-            remove_file(self.path / f"{ref}.lock")
-            if pushed and not await git("rev-list", "-1", "--ignore-missing", ref, f"^{pushed}"):
-                await git("update-ref", "-d", ref)
+            git = self._here(locked)
+            self._unlock("*.lock", f"refs/kept/{record.ref.number}/*.lock")
+            remove_file(self.path / f"{branch}.lock")
+            if not start or await read_diff(git, start, record.commit):
+                aside = f"refs/kept/{record.ref.number}/{record.commit[:12]}"
+                kept = aside if record.pushed or record.sent else branch
+                await git("update-ref", kept, record.commit)
+            if kept != branch:
+                await git("update-ref", "-d", branch)
             await git("gc", "--auto", "--quiet")
+        return kept
 
-    async def judge(self, commit: str, base: str, pushed: str) -> Changes:
-        """``pushed`` is the branch's commit on GitHub, or empty. An answer holds until the base moves."""
+    async def is_ancestor(self, older: str, newer: str) -> bool:
+        return older == newer or not await self.git("rev-list", "-1", older, f"^{newer}")
+
+    async def read_template(self, commit: str) -> str:
+        """Read the template for pull requests from the first of the places where GitHub looks for it."""
+        listed = await self.git("ls-tree", "-z", commit, "--", ".", ".github/", "docs/")
+        rows = (row.partition("\t") for row in names(listed) if row.startswith("100"))
+        paths = [path for _, _, path in rows if _TEMPLATE.fullmatch(path)]
+        if not paths:
+            return ""
+        path = min(paths, key=lambda path: (path.startswith("docs/"), path))
+        text = await self.git("cat-file", "blob", f"{commit}:{path}")
+        return text.encode(errors="surrogateescape").decode("utf-8-sig", "replace")
+
+    async def push(self, git: Git, record: Record, commit: str) -> None:
+        """Push ``commit``, whose first parent is the tip that ``record`` knows. Raises PushRejected."""
+        ref = f"refs/heads/{record.branch}"
+        # This forces nothing, since the commit is a child of the expected tip. It refuses more than a plain push,
+        # which would restore a branch that a person has just deleted or set back.
+        unchanged = f"--force-with-lease={ref}:{record.pushed}"
+        target = (record.remote.clone_url, f"{commit}:{ref}")
         try:
-            tip = (self.path / ORIGIN / base).read_text("ascii").strip()
-        except OSError:  # the ref is packed, or a fetch replaces it
-            return await self._judge(commit, ORIGIN + base, pushed)
-        key = commit, tip, pushed
-        if (changes := self._judged.get(key)) is None:
-            changes = self._judged[key] = await self._judge(*key)
-            if len(self._judged) > _MOST_JUDGED:
-                del self._judged[next(iter(self._judged))]
-        return changes
-
-    async def _judge(self, commit: str, base: str, pushed: str) -> Changes:
-        git = self._here(self._git)
-        new = (commit, "--not", base, *([pushed] if pushed else []), "--")
-        listing = ("--name-only", "--no-renames", "-z")
-        each = ("--format=", "--full-history", "-c", "--no-show-signature", "--no-follow")
-        marker = f"^>>>>>>> ({ORIGIN}|origin/|refs/heads/)"
-        differing, commits, logged, found = await together(
-            git("diff-tree", "-r", *listing, "--merge-base", base, commit),
-            git("rev-list", "--format=%s", *new),
-            git("log", *each, *listing, *new, _WORKFLOWS),
-            git("grep", "-lIzE", "--no-color", marker, commit, "--", ok=(0, 1)),
-        )
-        files, subjects, workflows = names(differing), commits.split("\n")[1::2], names(logged)
-        if not subjects:
-            return Changes(commit, files, False, False, (), ())
-        # A merge that keeps one side's old version changes the file, though no commit shows it.
-        if suspects := [name for name in files if name.lower().startswith(".github/workflows/")]:
-            since = ("diff-tree", "-r", *listing, pushed or base, commit, "--", _WORKFLOWS)
-            workflows += tuple(name for name in names(await git(*since)) if name in suspects)
-        marked = {name.partition(":")[2] for name in names(found)}
-        return Changes(
-            commit,
-            files,
-            unpushed=True,
-            edited=not all(subject.startswith(MERGED) for subject in subjects),
-            workflows=tuple(sorted(set(workflows))),
-            conflicts=tuple(name for name in files if name in marked),
-        )
-
-    async def push(self, git: Git, remote: Remote, commit: str, branch: str) -> bool:
-        """Never forced. False if GitHub's branch has commits that ``commit`` lacks."""
-        spec = f"{commit}:refs/heads/{branch}"
-        try:
-            await self._online(git, remote)("push", "--porcelain", "--", remote.clone_url, spec)
+            await self._online(git, record.remote)("push", "--porcelain", unchanged, "--", *target)
         except GitFailed as failure:
-            if "[rejected]" in failure.output:
-                return False
-            reasons = (line for line in failure.output.split("\n") if line.startswith("!"))
-            why = "".join(line.split("\t")[-1] for line in reasons)
-            raise GitFailed(shown(f"{failure} {why}")) from None
-        return True
+            reasons = [
+                line.split("\t")[-1] for line in failure.output.split("\n") if "rejected]" in line
+            ]
+            if not reasons:
+                raise
+            raise PushRejected(
+                shown(f"{failure} {reasons[0]}"), failure.output, failure.errors
+            ) from None

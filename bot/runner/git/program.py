@@ -5,18 +5,17 @@ import os
 import re
 import subprocess
 from asyncio.subprocess import PIPE
-from collections.abc import AsyncIterator, Coroutine, Mapping
+from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, closing, suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from pathlib import Path
-from typing import Any, Self
+from typing import Self
 
 from bot.errors import Misconfigured, Outage
 from bot.system.child_process import ChildProcess
 from bot.system.locks import FileLock
 from bot.system.places import find_program
-from bot.system.tasks import cancel
 
 OLDEST = (2, 32)
 """An older git ignores the variables that turn off hooks and the user's settings."""
@@ -65,11 +64,12 @@ def _git_on(path: str | None) -> str:
 
 
 class GitFailed(Outage):
-    """``output`` is what git printed before it failed."""
+    """``output`` and ``errors`` are all that git printed before it failed."""
 
-    def __init__(self, message: str, output: str = "") -> None:
+    def __init__(self, message: str, output: str = "", errors: str = "") -> None:
         super().__init__(message)
         self.output = output
+        self.errors = errors
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -127,17 +127,9 @@ class Git:
             await child.stop()
         output = printed.decode(errors="surrogateescape")
         if code not in ok:
-            raise GitFailed(shown(errors.decode(errors="replace")) or f"exit code {code}", output)
+            reason = errors.decode(errors="replace")
+            raise GitFailed(shown(reason) or f"exit code {code}", output, reason)
         return output
-
-
-async def together(*commands: Coroutine[Any, Any, str]) -> list[str]:
-    """The outputs of commands that only read. When it returns or raises, none of them runs."""
-    tasks = [asyncio.create_task(command) for command in commands]
-    try:
-        return [await task for task in tasks]
-    finally:
-        await cancel(*tasks)
 
 
 def names(output: str) -> tuple[str, ...]:

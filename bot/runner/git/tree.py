@@ -7,11 +7,13 @@ why ``git add``, ``git commit`` and ``git status`` are not used.
 
 import os
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from bot.runner.git.clone import MERGED, ORIGIN
+from bot.runner.git.check import Problem, Rules
+from bot.runner.git.clone import ORIGIN
+from bot.runner.git.litter import find_litter
 from bot.runner.git.pointers import lfs_contents, missing_submodules
 from bot.runner.git.program import NOTHING, Git, GitFailed, names
 from bot.system.files import is_link, remove_file, remove_tree
@@ -21,8 +23,15 @@ _VARIABLES = ("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP"
 _VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
 _REDIRECTS = (
     *(".git", "commondir", "config.worktree", "shallow"),
-    *("info/grafts", "info/sparse-checkout"),
+    *("info/grafts", "info/sparse-checkout", "info/attributes", "rr-cache"),
 )
+_SETTINGS = {
+    "core.bare": "false",
+    "core.longpaths": "true",
+    "gc.auto": "0",
+    "maintenance.auto": "false",
+    "commit.gpgsign": "false",
+}
 _UNFINISHED = (
     "MERGE_HEAD",
     "MERGE_MSG",
@@ -36,13 +45,18 @@ _UNFINISHED = (
 
 
 class Tree:
-    """``changed_lfs``: the changed files that :meth:`commit` left out, since they belong in Git LFS."""
-
-    def __init__(self, path: Path, branch: str, git: Git) -> None:
-        self._path, self._own, self._ref = path, path / ".git", f"refs/heads/{branch}"
-        self.changed_lfs: tuple[str, ...] = ()
+    def __init__(self, path: Path, branch: str, git: Git, rules: Rules) -> None:
+        self._path = path
+        self._own = path / ".git"
+        self._branch = branch
+        self._ref = f"refs/heads/{branch}"
+        self.rules = rules
+        self.left_out: dict[str, Problem] = {}
+        """The work that :meth:`commit_files` could not commit."""
+        self.agent_committed = False
+        self.converts_line_ends = False
         plain = {name: value for name, value in git.environment.items() if name in _VARIABLES}
-        self._git = Git(plain, git.settings, locks=git.locks).at(
+        self.git = Git(plain, git.settings, locks=git.locks).at(
             path,
             GIT_DIR=str(self._own),
             GIT_WORK_TREE=str(path),
@@ -51,7 +65,7 @@ class Tree:
             GIT_NO_REPLACE_OBJECTS="1",
         )
 
-    def secure(self, clone: Path, user: Mapping[str, str]) -> None:
+    def secure(self, clone: Path, url: str, user: Mapping[str, str]) -> None:
         """Make ``.git``, or remove from it stale locks and all that would run a program or reach other files."""
         for folder in (self._path, self._own):
             if os.path.lexists(folder) and (is_link(folder) or not folder.is_dir()):
@@ -68,7 +82,11 @@ class Tree:
             remove_tree(self._own / name)
         (self._own / "refs").mkdir(exist_ok=True)
         # The clone's configuration says what this file system can do.
-        config = (clone / "config").read_text("utf-8") + _config(user)
+        config = (clone / "config").read_text("utf-8") + _format_settings({**user, **_SETTINGS})
+        # The address of a submodule may be relative to that of the branch's remote.
+        remote = {"remote.github.url": url, "remote.github.pushurl": NOTHING}
+        config += _format_settings({**remote, f"branch.{self._branch}.remote": "github"})
+        self.converts_line_ends = user["core.autocrlf"] != "false"
         self._write("config", config)
         self._write("objects/info/alternates", f"../../../{clone.name}/objects\n")
         if not (self._own / "HEAD").is_file():
@@ -97,54 +115,103 @@ class Tree:
     async def check_out(self, commit: str, *, clean: bool) -> None:
         """``clean``: also remove the files that git neither tracks nor ignores."""
         self._write("HEAD", f"ref: {self._ref}\n")
-        await self._git("reset", "--quiet", "--hard", commit, "--")
+        await self.git("reset", "--quiet", "--hard", commit, "--")
         if clean:
-            await self._git("clean", "-fdq")
+            await self.git("clean", "-fdq")
 
-    async def commit(self, message: str, known: str) -> tuple[str, str]:
-        """Commit all files to the branch, wherever HEAD is. ``known`` is the commit to go on from if HEAD has none.
+    def point_at(self, commit: str) -> None:
+        """Move the branch to a commit that has the files as they are."""
+        self._write(self._ref, f"{commit}\n")
 
-        Returns the branch's commit, and a ref of its earlier one if the agent had left the branch.
+    async def commit_files(self, known: str, start: str) -> str:
+        """Commit all files to the branch, wherever HEAD is, and return the commit.
+
+        ``known``: the commit to go on from if HEAD has none. ``start``: what the work began on, if that is known.
         """
-        git, left = self._git, ""
+        left = ""
         if (self._own / "HEAD").read_bytes().strip() != f"ref: {self._ref}".encode():
             left = await self._commit_of(self._ref)
-        parent, earlier = await self._first_of("HEAD", left, known)
+        parent, parent_tree = await self._first_of("HEAD", left, known)
         if not (self._own / "index").exists():
-            await git("read-tree", parent)
-        listed = await git("ls-files", "-z", "--modified", "--others", "--exclude-standard")
+            await self.git("read-tree", parent)
+        await self._stage(await self._list_changed_files())
+        self.agent_committed = parent != known
+        origin = start or known
+        common = origin
+        if self.agent_committed:
+            common = (await self.git("merge-base", parent, origin, ok=(0, 1))).strip()
+        if not common:  # The agent began a new history.
+            self._write("MERGE_HEAD", f"{known}\n")
+        if left:
+            await self.git("update-ref", f"refs/heads/left-{left[:12]}", left)
+        commit = await self._commit("Unpublished work", parent, parent_tree)
+        if left:
+            commit = await self._merge_back(commit, left)
+        if start and common not in ("", start):
+            # The agent has reset the branch. That must not undo what GitHub has.
+            commit = await self._merge_back(commit, start)
+        return commit
+
+    async def commit_index(self, message: str, head: str, files: Iterable[str]) -> str:
+        """Commit the index on top of ``head``, with ``files`` as they are on the disk."""
+        await self._stage(files)
+        return await self._commit(message, *await self._first_of(head))
+
+    async def _list_changed_files(self) -> list[str]:
+        """List the files to commit, and note in ``left_out`` those that cannot be."""
+        listed = await self.git(
+            "ls-files", "-z", "-t", "--modified", "--others", "--exclude-standard"
+        )
         # Tracked names first: a file may have become a folder.
-        # A submodule changes only if the agent stages it: after a merge, its checkout is behind.
-        files = [one for one in reversed(names(listed)) if not self._is_repository(one)]
-        lfs = await lfs_contents(git, self._path, files)
-        self.changed_lfs = tuple(sorted(name for name, changed in lfs.items() if changed))
-        kept = {*lfs, *await missing_submodules(git, self._path, files)}
-        if files := [one for one in files if one not in kept]:
-            update = ("update-index", "--add", "--remove", "--replace", "-z", "--stdin")
-            await git(*update, given="".join(f"{name}\0" for name in files))
-        tree, commit = (await git("write-tree")).strip(), parent
+        is_new = {line[2:]: line[0] == "?" for line in reversed(names(listed))}
+        litter = find_litter(
+            path for path in is_new if is_new[path] and not self.rules.allows(path)
+        )
+        self.ignore(litter.values())
+        files = []
+        for path, is_untracked in is_new.items():
+            # A submodule changes only if the agent stages it: after a merge, its checkout is behind.
+            if path not in litter and not self._is_repository(path):
+                files.append(path)
+            elif path not in litter and is_untracked:
+                self.left_out[path.rstrip("/")] = Problem.NESTED
+        lfs = await lfs_contents(self.git, self._path, files)
+        self.left_out |= {path: Problem.LFS for path, changed in sorted(lfs.items()) if changed}
+        kept = {*lfs, *await missing_submodules(self.git, self._path, files)}
+        return [path for path in files if path not in kept]
+
+    async def _stage(self, files: Iterable[str]) -> None:
+        if given := "".join(f"{path}\0" for path in files):
+            await self.git(
+                "update-index", "--add", "--remove", "--replace", "-z", "--stdin", given=given
+            )
+
+    async def _commit(self, message: str, parent: str, parent_tree: str) -> str:
+        """Commit the index unless nothing changed, and end a merge or the like that is under way."""
+        tree = (await self.git("write-tree")).strip()
         merged = await self._commit_of("MERGE_HEAD") if (self._own / "MERGE_HEAD").exists() else ""
-        if parent != known and not await git("merge-base", parent, known, ok=(0, 1)):
-            merged = known  # the agent began a new history
-        if merged or tree != earlier:
+        commit = parent
+        if merged or tree != parent_tree:
             parents = ("-p", parent, *(("-p", merged) if merged else ()))
-            commit = (await git("commit-tree", *parents, "-m", message, tree)).strip()
-        aside = f"refs/heads/left-{left[:12]}" if left and left != commit else ""
-        if aside:
-            await git("update-ref", aside, left)
+            commit = (await self.git("commit-tree", *parents, "-m", message, tree)).strip()
         if not self._has_branch_at(commit):
-            await git("update-ref", self._ref, commit)
+            await self.git("update-ref", self._ref, commit)
         self._write("HEAD", f"ref: {self._ref}\n")
         for name in _UNFINISHED:
             remove_tree(self._own / name)
-        return commit, aside
+        return commit
+
+    async def _merge_back(self, head: str, other: str) -> str:
+        """Merge a commit that the agent has left behind. The markers of conflicts stay, for the check to find."""
+        await self.git("merge", "--quiet", "--no-ff", "--no-commit", other, ok=(0, 1))
+        return await self.commit_index(
+            "Bring back earlier commits", head, await self._list_changed_files()
+        )
 
     async def _first_of(self, *revisions: str) -> tuple[str, str]:
         """The commit and the tree of the first that exists."""
         asked = "".join(f"{one}^{{commit}}\n{one}^{{tree}}\n" for one in revisions if one)
-        lines = (await self._git("cat-file", "--batch-check=%(objectname)", given=asked)).split(
-            "\n"
-        )
+        lines = (await self.git("cat-file", "--batch-check=%(objectname)", given=asked)).split("\n")
         for commit, tree in zip(lines[::2], lines[1::2], strict=False):
             if commit.isalnum() and tree.isalnum():
                 return commit, tree
@@ -172,41 +239,33 @@ class Tree:
         return not path.is_symlink() and os.path.lexists(path / ".git")
 
     async def _commit_of(self, name: str) -> str:
-        found = await self._git("rev-parse", "-q", "--verify", f"{name}^{{commit}}", ok=(0, 1))
+        found = await self.git("rev-parse", "-q", "--verify", f"{name}^{{commit}}", ok=(0, 1))
         return found.strip()
 
-    async def merge(self, *refs: str) -> tuple[str, tuple[str, ...]]:
-        """The commit afterwards, and the files with conflicts. It stops at the first merge that has some."""
-        conflicts: tuple[str, ...] = ()
-        for ref in refs:
-            name = ref.removeprefix(ORIGIN).removeprefix("refs/heads/")
-            try:
-                await self._git("merge", "--quiet", "--no-stat", "-m", MERGED + name, ref)
-            except GitFailed:
-                unmerged = names(await self._git("ls-files", "-z", "--unmerged"))
-                conflicts = tuple(dict.fromkeys(line.partition("\t")[2] for line in unmerged))
-                if not conflicts:
-                    raise
-                self._write("MERGE_MSG", f"Resolve the conflicts with {name}\n")
-                break
-        return await self._commit_of("HEAD"), conflicts
-
-    async def ignore_untracked(self) -> None:
+    async def list_untracked(self, *options: str) -> tuple[str, ...]:
+        """List the files that git does not track. A folder without tracked files is one name, with a slash."""
         listing = ("--others", "--exclude-standard", "--directory", "--no-empty-directory")
-        found = names(await self._git("ls-files", "-z", *listing))
-        patterns = (re.sub(r"([\\*?\[ ])", r"\\\1", name).replace("\n", "?") for name in found)
-        path = self._own / "info/exclude"
-        earlier = path.read_text("utf-8", "surrogateescape") if path.is_file() else ""
-        self._write("info/exclude", earlier + "".join(f"\n/{one}\n" for one in patterns))
+        return names(await self.git("ls-files", "-z", *listing, *options))
+
+    def ignore(self, paths: Iterable[str]) -> None:
+        """Make git ignore these files and folders in this workspace."""
+        patterns = [
+            re.sub(r"([\\*?\[ ])", r"\\\1", path).replace("\n", "?") for path in sorted({*paths})
+        ]
+        if patterns:
+            file = self._own / "info/exclude"
+            earlier = file.read_text("utf-8", "surrogateescape") if file.is_file() else ""
+            self._write(
+                "info/exclude", earlier + "".join(f"\n/{pattern}\n" for pattern in patterns)
+            )
 
 
-def _config(user: Mapping[str, str]) -> str:
-    """Line ends stay as they are, so that the runner and an agent with another configuration agree."""
-    fixed = {"core.bare": "false", "core.autocrlf": "false", "core.longpaths": "true"}
-    fixed |= {"gc.auto": "0", "maintenance.auto": "false", "commit.gpgsign": "false"}
+def _format_settings(settings: Mapping[str, str]) -> str:
     lines = []
-    for name, value in {**user, **fixed}.items():
-        section, key = name.split(".")
+    for name, value in settings.items():
+        section, _, rest = name.partition(".")
+        subsection, _, key = rest.rpartition(".")
+        header = f'{section} "{subsection}"' if subsection else section
         quoted = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", " ")
-        lines.append(f'[{section}]\n\t{key} = "{quoted}"\n')
+        lines.append(f'[{header}]\n\t{key} = "{quoted}"\n')
     return "".join(lines)

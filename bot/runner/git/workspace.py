@@ -1,21 +1,34 @@
 """The workspace of an issue, from its first attempt to its removal.
 
-Each step may be killed at any moment, and repeated. Each first commits what an agent has left, so nothing is lost.
+The workspace is scratch: its commits are never pushed. Each push is one new commit, built in the runner's clone from
+the files that were checked and tested. Each step may be killed at any moment, and repeated. Each first commits what an
+agent has left, so nothing is lost.
 """
 
 import asyncio
-import re
-import unicodedata
+import secrets
 from collections.abc import AsyncIterator, Mapping
-from contextlib import asynccontextmanager, suppress
+from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-import msgspec
-
 from bot.errors import Outage, UserMistake
-from bot.runner.git.clone import ORIGIN, PREFIX, Changes, Clone
-from bot.runner.git.program import Git, GitFailed, names, shown
+from bot.runner.git import carrying
+from bot.runner.git.author import Author
+from bot.runner.git.branches import (
+    branch_for,
+    check_branch_name,
+    choose_branch,
+    find_base,
+    list_earlier_branches,
+)
+from bot.runner.git.check import Findings, Problem, Rules, check_changes, describe_findings
+from bot.runner.git.clone import ORIGIN, Clone, PushRejected
+from bot.runner.git.diff import read_diff
+from bot.runner.git.litter import find_source_files
+from bot.runner.git.program import Git, GitFailed, shown
+from bot.runner.git.record import Record, read_record, write_record
+from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import Tree
 from bot.runner.pulls import Pulls, Remote
 from bot.system.files import remove_file, remove_tree, replace_file
@@ -23,13 +36,15 @@ from bot.system.private_files import make_private_folder
 from bot.system.terminal import join
 from bot.vocabulary import IssueRef
 
-SLUG_LENGTH = 40
-PUSHES = 3
-"""How often a push is tried while people add commits to the branch."""
-_NO_BRANCH = re.compile(
-    r'[\x00-\x20\x7f~^:?*\[\\<>|"]|\.\.|@\{|//|(^|/)\.|\.lock(/|$)|^[-/]|[/.]$|^@?$|^HEAD$'
-)
-_NOBODY = {"user.name": "ecos", "user.email": "ecos@localhost"}
+Refs = Mapping[str, str]
+
+
+class Refused(UserMistake):
+    """The check or GitHub refused the content of the work. The message is for the agent."""
+
+
+class PullClosed(UserMistake):
+    """A person has merged or rejected the pull request that the work was for."""
 
 
 class NeedsPerson(UserMistake):
@@ -37,108 +52,106 @@ class NeedsPerson(UserMistake):
 
 
 class ForeignCommits(NeedsPerson):
-    """Commits that came to the branch meanwhile conflict with the work. A later attempt gets the conflicts."""
+    """What came to GitHub meanwhile conflicts with the work. A later attempt gets the conflicts."""
 
 
-@dataclass(slots=True)
-class _Record:
-    """``commit``: the branch's when the runner last saw it; ``pushed``: the one on GitHub.
+@dataclass(frozen=True, slots=True)
+class Changes:
+    """The work in a workspace, as it was checked."""
 
-    ``busy``: all work is in ``commit``, and the files may be half written.
-    """
+    commit: str
+    """The workspace's commit, whose tree would be published."""
+    files: tuple[str, ...]
+    """The paths that differ from the base."""
+    unpublished: tuple[str, ...]
+    """The paths that agents changed since the last push."""
+    edited: bool
+    """There is more to publish than a clean merge of the base."""
+    findings: Findings
 
-    ref: IssueRef
-    remote: Remote
-    branch: str
-    commit: str = ""
-    pushed: str = ""
-    busy: bool = False
-    set_up: bool = False
-
-
-def branch_for(number: int, title: str) -> str:
-    letters = unicodedata.normalize("NFKD", title).encode("ascii", "ignore").decode().lower()
-    slug = "-".join(re.findall("[a-z0-9]+", letters))[:SLUG_LENGTH]
-    return f"{PREFIX}{number}-{slug}".rstrip("-")
+    @property
+    def tree(self) -> str:
+        return f"{self.commit}^{{tree}}"
 
 
 class Workspaces:
     """Several slots and several runners may share ``folder``."""
 
     def __init__(self, folder: Path, pulls: Pulls, environment: Mapping[str, str]) -> None:
-        self._folder, self._pulls, self.git = folder.absolute(), pulls, Git.of_user(environment)
+        self._folder = folder.resolve()
+        self.pulls = pulls
+        self.git = Git.of_user(environment)
         self._clones: dict[int, Clone] = {}
-        self._user: dict[str, str] | None = None
 
-    async def of(self, ref: IssueRef, title: str, branch: str | None = None) -> "Workspace":
+    async def of(
+        self, ref: IssueRef, title: str, branch: str | None = None, rules: Rules | None = None
+    ) -> "Workspace":
         """Nothing is written yet. ``branch`` is that of the issue's pull request, if it has one. Raises Outage."""
-        remote = await self._pulls.remote(ref.repo)
-        for name in (remote.default_branch, branch):
-            if name is not None and _NO_BRANCH.search(name):
-                raise Outage(f"the runner cannot use the branch {shown(name)} of {ref.repo}")
-        record = _Record(ref, remote, branch or branch_for(ref.number, title))
-        return Workspace(self, self._clone(remote), record, given=branch is not None)
+        remote = await self.pulls.remote(ref.repo)
+        record = Record(ref, remote, branch_for(ref.number, title) if branch is None else branch)
+        check_branch_name(remote.default_branch, ref)
+        check_branch_name(record.branch, ref)
+        if record.branch == remote.default_branch:
+            raise Outage(f"the branch of {ref} is the default branch, which is never pushed")
+        return Workspace(self, record, rules or Rules(), is_repair=branch is not None)
 
     def kept(self) -> list["Workspace"]:
-        records = (_read(path) for path in sorted(self._folder.glob("[0-9]*/[0-9]*.json")))
-        return [Workspace(self, self._clone(one.remote), one) for one in records if one]
+        records = map(read_record, sorted(self._folder.glob("[0-9]*/[0-9]*.json")))
+        return [Workspace(self, record, Rules()) for record in records if record]
 
-    def _clone(self, remote: Remote) -> Clone:
+    def get_clone(self, remote: Remote) -> Clone:
         if remote.id not in self._clones:
             folder = self._folder / str(remote.id)
-            self._clones[remote.id] = Clone(folder, self.git, self._pulls.token)
+            self._clones[remote.id] = Clone(folder, self.git, self.pulls.token)
         return self._clones[remote.id]
-
-    async def user(self) -> dict[str, str]:
-        """The settings of the user that a workspace gets. They are read outside of any checkout."""
-        if self._user is None:
-            git = self.git.at(self._folder, GIT_DIR=str(self._folder / "none"))
-            keys = r"^(user\.(name|email)|core\.excludesfile)$"
-            found = names(await git("config", "-z", "--get-regexp", keys, ok=(0, 1)))
-            pairs = (one.partition("\n") for one in found)
-            self._user = _NOBODY | {key: value for key, _, value in pairs if value}
-        return self._user
-
-
-def _read(path: Path) -> _Record | None:
-    """``None`` also for a file that a power loss has damaged: the branch is then found in the clone."""
-    with suppress(FileNotFoundError, msgspec.DecodeError):
-        return msgspec.json.decode(path.read_bytes(), type=_Record)
-    return None
 
 
 class Workspace:
-    """Call its methods only while no agent runs in it. They raise Outage. ``shared`` is what ``path`` borrows."""
+    """Call :meth:`prepare` first, and any method only while no agent runs here. They raise Outage."""
 
     def __init__(
-        self, owner: Workspaces, clone: Clone, record: _Record, *, given: bool = False
+        self, owner: Workspaces, record: Record, rules: Rules, *, is_repair: bool = False
     ) -> None:
-        self._owner, self._clone, self._record = owner, clone, record
-        self._given = record.branch if given else None
-        self.ref, self.base = record.ref, record.remote.default_branch
-        self.path, self.shared = clone.folder / str(self.ref.number), clone.path / "objects"
+        self._owner = owner
+        self._record = record
+        self._rules = rules
+        self._is_repair = is_repair
+        self._wanted_branch = record.branch
+        self._clone = owner.get_clone(record.remote)
+        self._author = Author(owner.git, self._clone.path, record.remote.clone_url)
+        self._before_set_up = set[str]()
+        self.ref = record.ref
+        self.base = record.remote.default_branch
+        self.path = self._clone.folder / str(self.ref.number)
+        self.shared = self._clone.path / "objects"
+        """The objects that ``path`` borrows."""
+        self.set_aside = ""
+        """Where the unpublished work of a removed workspace or an ended pull request is, if there was any."""
         self._file = self.path.with_suffix(".json")
         self._load()
 
     @property
     def branch(self) -> str:
-        """Final after :meth:`prepare`, which may find one that began under another title."""
-        return self._given or self._record.branch
+        """Final after :meth:`prepare`, which may find an earlier branch or need a new one."""
+        return self._wanted_branch if self._is_repair else self._record.branch
 
     @property
     def needs_setup(self) -> bool:
         return not self._record.set_up
 
+    @property
+    def commit(self) -> str:
+        """The files when the runner last saw them."""
+        return self._record.commit
+
     def _load(self) -> None:
-        if stored := _read(self._file):
-            stored.ref, stored.remote = self._record.ref, self._record.remote
-            self._record = stored
+        if stored := read_record(self._file):
+            self._record = replace(stored, ref=self.ref, remote=self._record.remote)
 
     def _save(self, *, busy: bool) -> None:
-        self._record.busy, new = busy, self._file.with_suffix(".new")
-        if _read(self._file) != self._record:
-            new.write_bytes(msgspec.json.encode(self._record))
-            replace_file(new, self._file)
+        self._record.busy = busy
+        self._record.shows_conflicts &= not busy
+        write_record(self._file, self._record)
 
     @asynccontextmanager
     async def _step(self, what: str) -> AsyncIterator[Git]:
@@ -152,109 +165,171 @@ class Workspace:
             kept = f". The work is kept in {self.path}" if self.path.exists() else ""
             raise Outage(f"cannot {what} {self.ref}: {shown(str(error))}{kept}") from None
 
-    async def _tree(self, git: Git) -> Tree:
-        tree = Tree(self.path, self._record.branch, git)
-        tree.secure(self._clone.path, await self._owner.user())
+    async def _open_tree(self, git: Git) -> Tree:
+        tree = Tree(self.path, self._record.branch, git, self._rules)
+        settings = await self._author.read_workspace_settings()
+        tree.secure(self._clone.path, self._record.remote.clone_url, settings)
         return tree
 
     async def _settle(self, git: Git) -> Tree:
-        """Afterwards the files, the tree's branch and the clone's branch are the same."""
-        record, gone = self._record, not self.path.exists()
-        tree = await self._tree(git)
-        if record.busy or gone:
-            record.set_up = record.set_up and not gone
+        """Afterwards the record's commit has the files of the workspace, and the clone has that commit."""
+        record = self._record
+        is_gone = not self.path.exists()
+        if record.busy or is_gone:
+            record.set_up &= not is_gone
             self._save(busy=True)
-            await tree.check_out(record.commit, clean=True)
+            tree = await self._open_tree(git)
+            await tree.check_out(record.commit, clean=not is_gone)
             self._save(busy=False)
             return tree
-        message = f"Work on issue {self.ref.number}"
-        commit, left = await tree.commit(message, record.commit)
-        if left and (await tree.merge(left))[1]:
-            await tree.commit(message, commit)
-        if left:
-            commit, _ = await tree.merge()
-        await self._keep(git, commit)
+        tree = await self._open_tree(git)
+        if record.shows_conflicts:
+            await carrying.drop_staged_conflicts(tree, record)
+            self._save(busy=False)
+        commit = await tree.commit_files(record.commit, record.start)
+        if record.start:
+            commit = await tidy_commit(tree, record.start, commit)
+        await carrying.drop_edited_conflicts(tree, record)
+        await self._keep(git, replace(record, commit=commit))
         return tree
 
-    async def _keep(self, git: Git, commit: str) -> None:
-        if commit != self._record.commit:
-            await self._clone.take(git, self.path, self._record.branch)
-            self._record.commit = commit
+    async def _keep(self, git: Git, record: Record) -> None:
+        if record.commit != self._record.commit:
+            await self._clone.take(git, self.path, record.branch)
+        self._record = record
         self._save(busy=False)
 
     async def prepare(self) -> tuple[str, ...]:
-        """Make the workspace, or merge into it what is new on GitHub. Returns the files with conflicts."""
+        """Make the workspace, or carry its work over to what GitHub has now.
+
+        Returns the files with conflicts. Raises PullClosed too.
+        """
         async with self._step("clone and check out") as git:
-            refs = await self._clone.fetch(self._record.remote, self.branch)
-            if self._record.commit and self._record.branch != self.branch:
+            branch, refs = await self._choose_branch()
+            if self._record.commit and self._record.branch != branch:
                 await self._remove(git)
-            if self._record.commit:
-                tree = await self._settle(git)
-            else:
-                tree = await self._begin(git, refs)
-            tree.show(refs, self.base, self.branch)
-            if self._record.commit == refs[ORIGIN + self.base] and ORIGIN + self.branch not in refs:
-                return ()
-            conflicts = await self._merge(git, tree, refs, self.base)
-            return conflicts or (await self._judge()).conflicts
+            if not self._record.commit:
+                self._begin(branch, refs)
+            tree = await self._settle(git)
+            await self._catch_up(git, tree, refs)
+            await carrying.show_conflicts(tree, self._record)
+            self._save(busy=False)
+            return tuple(self._record.conflicts)
 
-    async def _begin(self, git: Git, refs: Mapping[str, str]) -> Tree:
-        """From the work that this machine or GitHub has for the issue, else from the default branch."""
+    async def _choose_branch(self) -> tuple[str, Refs]:
+        """Choose the branch and set its base. Also returns GitHub's refs."""
+        if self._is_repair:
+            return self.branch, await self._look_at_github()
+        remote = self._record.remote
+        refs = await self._clone.fetch(remote)
+        own = [self._record.branch] if self._record.commit else []
+        earlier = (*own, *list_earlier_branches(refs, self.ref.number))
+        branch, self.base = await choose_branch(
+            self._owner.pulls, self.ref, remote, earlier, self._wanted_branch
+        )
+        if self.base != remote.default_branch or branch != self._wanted_branch:
+            refs = await self._clone.fetch(remote, branch, self.base)
+        return branch, refs
+
+    async def _look_at_github(self) -> Refs:
+        """Set the base that the pull request has now, and fetch both branches. Raises PullClosed."""
+        base = await find_base(self._owner.pulls, self.ref, self._record.remote, self.branch)
+        if base is None:
+            raise PullClosed("its pull request was closed meanwhile")
+        self.base = base
+        return await self._clone.fetch(self._record.remote, self.branch, base)
+
+    def _begin(self, branch: str, refs: Refs) -> None:
+        """Begin with the work that this machine still has, else with GitHub's branch, else with the base."""
         record = self._record
-        own = re.compile(f"(?:refs/heads/|{ORIGIN})({PREFIX}{self.ref.number}(?:-[a-z0-9-]+)?)")
-        found = sorted((ref for ref in refs if own.fullmatch(ref)), key=lambda r: ORIGIN not in r)
-        earlier = found[0].removeprefix("refs/heads/").removeprefix(ORIGIN) if found else None
-        record.branch = self._given or earlier or record.branch
-        if record.branch == self.base:
-            raise Outage(f"the branch of {self.ref} is the default branch, which is never pushed")
-        starts = (f"refs/heads/{record.branch}", ORIGIN + record.branch, ORIGIN + self.base)
-        record.commit = next(refs[ref] for ref in starts if ref in refs)
-        if self.path.exists():  # only its record was lost
-            return await self._settle(git)
-        self._save(busy=True)
-        tree = await self._tree(git)
-        await tree.check_out(record.commit, clean=False)
-        self._save(busy=False)
-        return tree
+        record.branch = branch
+        record.pushed = refs.get(ORIGIN + branch, "")
+        kept = refs.get(f"refs/heads/{branch}") if not record.pushed else None
+        record.commit = kept or record.pushed or refs[ORIGIN + self.base]
+        if not kept and not self.path.exists():
+            record.start = record.commit
+            record.base = "" if record.pushed else record.commit
 
-    async def _merge(
-        self, git: Git, tree: Tree, refs: Mapping[str, str], *more: str
-    ) -> tuple[str, ...]:
-        """Merge GitHub's state of the branch, then ``more``. Conflicts stay in the files, for the agent."""
-        record, theirs = self._record, refs.get(ORIGIN + self.branch, "")
-        self._save(busy=True)
-        if theirs and record.commit == record.pushed != theirs:
-            await tree.check_out(theirs, clean=False)  # a person may have rewritten the branch
-        record.pushed = theirs or record.pushed  # what a person has deleted is no new work
-        branches = (self.branch, *more) if theirs else more
-        commit, conflicts = await tree.merge(*(ORIGIN + branch for branch in branches))
-        record.set_up &= commit == record.commit  # dependencies may have changed
-        await self._keep(git, commit)
-        return conflicts
+    async def _catch_up(self, git: Git, tree: Tree, refs: Refs) -> None:
+        """Carry the work over, if the branch or the base on GitHub is not what it builds on."""
+        record = replace(self._record)
+        tip = refs.get(ORIGIN + self.branch, "")
+        base = refs[ORIGIN + self.base]
+        if (tip, base) != (record.pushed, record.base):
+            self._save(busy=True)
+            if not record.start:
+                default = refs[ORIGIN + record.remote.default_branch]
+                record.start = await carrying.recover_start(tree, record, default)
+            if record.sent and tip != record.pushed:
+                # The push may have arrived, and a person may have taken a part of it back since.
+                record.start = record.sent
+            record.sent = ""
+            await self._keep(git, await carrying.carry_over(tree, record, tip, base, self.base))
+        tree.show(refs, self.base, self.branch)
 
     async def begin_set_up(self) -> None:
-        """What is written from now on is no part of the work. A merge with conflicts is undone: prepare again later."""
+        """What is written from now on is no part of the work."""
         async with self._step("set up") as git:
             self._save(busy=True)
-            await (await self._tree(git)).check_out(self._record.commit, clean=False)
+            tree = await self._open_tree(git)
+            record = self._record
+            # A set-up could not read a file with conflict markers.
+            sound = (record.pushed or record.base) if record.conflicts else record.commit
+            await tree.check_out(sound, clean=False)
+            self._before_set_up = {
+                *await tree.list_untracked(),
+                *await tree.list_untracked("--ignored"),
+            }
 
     async def set_up_done(self) -> None:
         """Files that the set-up command has added stay, and are ignored. Its changes to the others are undone."""
         async with self._step("record the set-up of") as git:
-            tree = await self._tree(git)
+            tree = await self._open_tree(git)
             await tree.check_out(self._record.commit, clean=False)
-            await tree.ignore_untracked()
+            tree.ignore({*await tree.list_untracked()} - self._before_set_up)
+            installed = {*await tree.list_untracked("--ignored")} - self._before_set_up
+            self._record.installed = tuple(sorted(installed.union(self._record.installed)))
             self._record.set_up = True
+            await carrying.show_conflicts(tree, self._record)
             self._save(busy=False)
 
     async def collect(self) -> Changes:
-        """Commit what the agent has left, fetch the branch into the clone, and look at it there."""
+        """Commit what the agent has left, fetch it into the clone, and check it there."""
         async with self._step("collect the work on") as git:
             tree = await self._settle(git)
-            return replace(await self._judge(), lfs=tree.changed_lfs)
+            record = self._record
+            olds = {record.start, record.base, *record.parents}
+            diffs = {old: await read_diff(self._clone.git, old, record.commit) for old in olds}
+            in_workspace = tree.left_out | {
+                path: Problem.DELETED if conflict.is_deleted else Problem.CONFLICT
+                for path, conflict in record.conflicts.items()
+            }
+            from_parents = [diffs[parent] for parent in record.parents]
+            return Changes(
+                commit=record.commit,
+                files=tuple(diffs[record.base]),
+                unpublished=tuple(diffs[record.start]),
+                edited=bool(diffs[record.start]) or record.had_conflicts,
+                findings=await check_changes(
+                    self._clone.git, from_parents, in_workspace, self._rules
+                ),
+            )
 
-    async def _judge(self) -> Changes:
-        return await self._clone.judge(self._record.commit, self.base, self._record.pushed)
+    async def has_changed_since(self, commit: str) -> bool:
+        """Whether the files differ from those of an earlier :attr:`commit`."""
+        async with self._step("collect the work on") as git:
+            await self._settle(git)
+            return bool(await read_diff(self._clone.git, commit, self.commit))
+
+    async def find_ignored_sources(self) -> tuple[str, ...]:
+        """Find the source files that an agent wrote and that git ignores. The tests see them, and GitHub will not."""
+        async with self._step("look at the work on") as git:
+            ignored = await (await self._open_tree(git)).list_untracked("--ignored")
+            return find_source_files(self.path, {*ignored}.difference(self._record.installed))
+
+    async def read_template(self) -> str:
+        """Read the repository's template for pull requests; empty if it has none."""
+        return await self._clone.read_template(self._record.base)
 
     @asynccontextmanager
     async def testing(self) -> AsyncIterator[None]:
@@ -265,52 +340,100 @@ class Workspace:
         async with self._step("clean up after the tests of") as git:
             await self._settle(git)
 
-    async def push(self) -> None:
-        """Push what :meth:`collect` saw. Commits that people have added are merged first. Raises NeedsPerson too."""
-        async with self._step("push the branch of") as git:
-            record = self._record
-            for _ in range(PUSHES):
-                await self._check()
-                if await self._clone.push(git, record.remote, record.commit, self.branch):
-                    record.pushed = record.commit
-                    self._save(busy=record.busy)
-                    return
-                refs = await self._clone.fetch(record.remote, self.branch)
-                tree = await self._settle(git)
-                tree.show(refs, self.branch)
-                if conflicts := await self._merge(git, tree, refs):
-                    await tree.check_out(record.commit, clean=False)
-                    raise ForeignCommits(
-                        f"new commits on {self.branch} conflict in {shown(', '.join(conflicts))}. "
-                        f"The work is kept in {self.path}"
-                    )
-            raise GitFailed("GitHub's branch changes all the time")
+    def refuse_findings(self, changes: Changes) -> None:
+        """Raise Refused if the check has found anything."""
+        if changes.findings:
+            raise Refused(describe_findings(changes.findings, self._rules.secrets))
 
-    async def _check(self) -> None:
-        if self.branch == self.base:
+    async def publish(self, changes: Changes, message: str) -> bool:
+        """Push the tree of ``changes`` as one new commit.
+
+        Returns False if people changed the branch or its base meanwhile. The work was then carried over, and must be
+        collected and tested again. Raises Refused, PullClosed, NeedsPerson and SigningFailed too.
+        """
+        self.refuse_findings(changes)
+        async with self._step("push the branch of") as git:
+            refs = await self._look_at_github()
+            if changes.commit == self.commit and await self._builds_on(refs):
+                is_published = not changes.edited and len(self._record.parents) == 1
+                if is_published or await self._push(git, changes, message):
+                    return True
+                refs = await self._look_at_github()
+            await self._catch_up(git, await self._settle(git), refs)
+            if self._record.conflicts:
+                files = shown(", ".join(self._record.conflicts))
+                raise ForeignCommits(
+                    f"new commits on {self.branch} conflict in {files}. The work is kept in {self.path}"
+                )
+            return False
+
+    async def _builds_on(self, refs: Refs) -> bool:
+        """Whether GitHub's branch is where the work began, and its base has at most grown."""
+        if refs.get(ORIGIN + self.branch, "") != self._record.pushed:
+            return False
+        return await self._clone.is_ancestor(self._record.base, refs[ORIGIN + self.base])
+
+    async def _push(self, git: Git, changes: Changes, message: str) -> bool:
+        record = self._record
+        if self.branch == record.remote.default_branch:
             raise GitFailed("it is the default branch")
-        if workflows := (await self._judge()).workflows:
-            url = self._record.remote.clone_url
-            command = join(("git", f"--git-dir={self._clone.path}", "push", url, self.branch))
+        commit = await self._author.commit(
+            changes.tree, record.parents, self._rules.secrets.mask(message)
+        )
+        self._hold_workflows(changes, commit)
+        record.sent = commit
+        self._save(busy=record.busy)
+        try:
+            await self._clone.push(git, record, commit)
+        except PushRejected as rejection:
+            record.sent = ""
+            self._save(busy=record.busy)
+            if rejection.is_stale:
+                return False
+            if rejection.is_about_content(changes.unpublished):
+                raise Refused(
+                    f"GitHub refused the push: {rejection.describe(self._rules.secrets)}"
+                ) from None
+            raise
+        self._record = replace(
+            record, commit=commit, pushed=commit, start=commit, sent="", had_conflicts=False
+        )
+        self._save(busy=True)
+        (await self._open_tree(git)).point_at(commit)
+        self._save(busy=record.busy)
+        return True
+
+    def _hold_workflows(self, changes: Changes, commit: str) -> None:
+        """Raise NeedsPerson if the work changes a workflow, which would run with the repository's secrets."""
+        if workflows := [
+            path for path in changes.unpublished if path.lower().startswith(".github/workflows/")
+        ]:
+            target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
+            command = join(("git", f"--git-dir={self._clone.path}", "push", *target))
             raise NeedsPerson(
                 f"the work on {self.ref} changes {shown(', '.join(workflows))}. "
-                f"Review it, and push it yourself: {command}"
+                f"Review it in {self.path}, and push it yourself: {command}"
             )
 
     async def remove(self) -> None:
-        """Commits that were not pushed stay in the clone, on the branch or under ``refs/kept/``."""
+        """Remove the workspace. Unpublished work stays on this machine, and ``set_aside`` says where."""
         async with self._step("remove the workspace of") as git:
             if self._file.exists():
                 await self._remove(git)
 
     async def _remove(self, git: Git) -> None:
-        record, trash = self._record, self.path.with_suffix(".old")
+        trash = self.path.with_suffix(".old")
         await asyncio.to_thread(remove_tree, trash)
         if self.path.exists():
-            if (await self._settle(git)).has_other_work():
-                await self._clone.take_the_rest(git, self.path, record.branch)
-            replace_file(self.path, trash)  # half a tree would look like work
+            tree = await self._settle(git)
+            if tree.has_other_work():
+                await self._clone.take_the_rest(git, self.path, self._record.branch)
+            if tree.left_out:  # No commit has these files.
+                self.set_aside = str(self.path.with_suffix(f".kept-{secrets.token_hex(4)}"))
+            # Half a tree would look like work.
+            replace_file(self.path, Path(self.set_aside) if tree.left_out else trash)
             await asyncio.to_thread(remove_tree, trash)
-        await self._clone.forget(record.branch, record.pushed)
+        if ref := await self._clone.put_away(self._record):
+            self.set_aside = self.set_aside or f"{ref} of {self._clone.path}"
         remove_file(self._file)
-        self._record = _Record(record.ref, record.remote, self.branch)
+        self._record = Record(self.ref, self._record.remote, self.branch)

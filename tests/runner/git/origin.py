@@ -5,9 +5,10 @@ import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from bot.github.port import Answer, Call, Outcome
+import msgspec
+
 from bot.runner.git.workspace import Workspace, Workspaces
-from bot.runner.pulls import Pulls
+from bot.runner.pulls import PullRequest, Remote
 from bot.vocabulary import IssueRef, RepoName
 
 TOKEN = "the-token-of-the-user"
@@ -24,6 +25,9 @@ def git(folder: Path, *arguments: str) -> str:
 
 def write(folder: Path, files: dict[str, str]) -> None:
     for name, text in files.items():
+        if text is None:
+            (folder / name).unlink()
+            continue
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(text.encode())
 
@@ -35,13 +39,21 @@ def commit(folder: Path, files: dict[str, str]) -> str:
     return git(folder, "rev-parse", "HEAD")
 
 
+async def publish(work, files=None):
+    """Write ``files``, and collect and publish until the push is on GitHub's tip."""
+    write(work.path, files or {})
+    while not await work.publish(await work.collect(), "Add it"):
+        pass
+
+
 @dataclass
 class Origin:
-    """Also answers the one request to GitHub's API that workspaces make."""
+    """Also answers the requests to GitHub's API that workspaces make."""
 
     folder: Path
     url: str = ""
     environment: dict[str, str] = field(default_factory=ENVIRONMENT.copy)
+    pulls: dict[str, PullRequest] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         self.bare, self.person = self.folder / "origin.git", self.folder / "person"
@@ -52,17 +64,35 @@ class Origin:
             commit(self.person, {"a.txt": "one\n", ".github/workflows/ci.yml": "on: push\n"})
             git(self.person, "push", str(self.bare), "main")
 
-    async def send(self, call: Call) -> Outcome:
-        return Answer(200, body={"id": 7, "clone_url": self.url, "default_branch": "main"})
+    def token(self):
+        return TOKEN
+
+    async def remote(self, repo):
+        return msgspec.convert({"id": 7, "clone_url": self.url, "default_branch": "main"}, Remote)
+
+    async def newest(self, repo, branch):
+        return self.pulls.get(branch)
 
     def runner(self) -> Workspaces:
-        pulls = Pulls(self, "http://127.0.0.1", lambda: TOKEN)
-        return Workspaces(self.folder / "runner", pulls, self.environment)
+        return Workspaces(self.folder / "runner", self, self.environment)
 
-    async def prepared(self, number: int = 1, title: str = "Add it") -> Workspace:
-        workspace = await self.runner().of(IssueRef(REPO, number), title)
+    async def prepared(self, number=1, title="Add it", rules=None) -> Workspace:
+        workspace = await self.runner().of(IssueRef(REPO, number), title, rules=rules)
         assert await workspace.prepare() == ()
         return workspace
+
+    def configure(self, text):
+        """Set the user's own git configuration."""
+        write(self.folder, {"gitconfig": text})
+        self.environment["GIT_CONFIG_GLOBAL"] = str(self.folder / "gitconfig")
+
+    def files(self, branch):
+        """List the files of ``branch``, without the workflow."""
+        return [
+            name
+            for name in git(self.bare, "ls-tree", "-r", "--name-only", branch).split()
+            if ".github" not in name
+        ]
 
     def push(self, branch: str, files: dict[str, str]) -> str:
         git(self.person, "fetch", str(self.bare), branch)

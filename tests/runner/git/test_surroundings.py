@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.runner.git.origin import Origin, commit, git, write
+from bot.runner.git.check import Problem
+from tests.runner.git.origin import Origin, commit, git, publish, write
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
@@ -18,8 +19,7 @@ def origin(tmp_path: Path) -> Origin:
 async def test_a_branch_that_a_person_deleted_is_no_new_work(origin: Origin) -> None:
     work = await origin.prepared()
     commit(work.path, {"b.txt": ""})
-    await work.collect()
-    await work.push()
+    await publish(work)
     git(origin.bare, "branch", "-D", work.branch)
     await work.prepare()
     assert not (await work.collect()).edited
@@ -39,8 +39,7 @@ async def test_an_address_is_not_rewritten_as_for_ssh(origin: Origin) -> None:
     origin.environment["GIT_CONFIG_GLOBAL"] = str(settings)
     work = await origin.prepared()
     commit(work.path, {"b.txt": ""})
-    await work.collect()
-    await work.push()
+    await publish(work)
     assert work.branch in origin.branches()
 
 
@@ -85,5 +84,5 @@ async def test_no_content_is_committed_in_place_of_an_lfs_pointer(origin: Origin
     changes = await work.collect()
 
     assert changes.files == ("art/moved.bin", "art/there.bin")
-    assert changes.lfs == ("art/edited.bin", "art/new.bin")
+    assert changes.findings == {"art/edited.bin": Problem.LFS, "art/new.bin": Problem.LFS}
     assert (work.path / "art/edited.bin").read_bytes() == b"new"

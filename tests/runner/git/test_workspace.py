@@ -10,11 +10,13 @@ from pathlib import Path
 import pytest
 
 from bot.errors import Outage
-from bot.runner.git.workspace import ForeignCommits, NeedsPerson, branch_for
+from bot.runner.git.branches import branch_for
+from bot.runner.git.check import Problem
+from bot.runner.git.workspace import ForeignCommits, NeedsPerson
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import IssueRef
 from tests.github.tiny_server import Asked, Say, TinyServer
-from tests.runner.git.origin import REPO, TOKEN, Origin, commit, git, write
+from tests.runner.git.origin import REPO, TOKEN, Origin, commit, git, publish, write
 
 pytestmark = pytest.mark.anyio
 long = pytest.mark.long
@@ -40,19 +42,19 @@ def test_a_branch_has_only_letters_and_digits_of_the_title(title: str, branch: s
     assert branch_for(7, title) == branch
 
 
-async def test_committed_and_uncommitted_work_is_pushed(origin: Origin) -> None:
+async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(origin: Origin) -> None:
     work = await origin.prepared()
     assert (await work.collect()).files == ()
-    own = commit(work.path, {"b.txt": "b"})
+    commit(work.path, {"b.txt": "b"})
     (work.path / "a.txt").unlink()
     write(work.path, {"a.txt/-é x": "now a folder", ".gitignore": "*.log", "x.log": ""})
     changes = await work.collect()
     assert changes.files == (".gitignore", "a.txt", "a.txt/-é x", "b.txt")
     assert changes.edited
-    await work.push()
-    assert origin.history("ecos/1-add-it")[:2] == [changes.commit, own]
+    await publish(work)
+    assert origin.history("ecos/1-add-it")[1:] == origin.history("main")
     assert len(origin.history("main")) == 1
-    assert not (await work.collect()).unpushed
+    assert not (await work.collect()).edited
 
 
 @long
@@ -75,95 +77,83 @@ async def test_what_set_up_and_tests_write_is_no_work(origin: Origin) -> None:
 async def test_conflicts_go_to_the_agent_and_markers_are_found(origin: Origin) -> None:
     work = await origin.prepared()
     write(work.path, {"a.txt": "ours\n"})
-    await work.collect()
-    await work.push()
+    await publish(work)
     origin.push("main", {"other.txt": ""})
     assert await work.prepare() == ()
     merely = await work.collect()
-    assert (merely.unpushed, merely.edited) == (True, False)
+    assert not merely.edited
     theirs = origin.push("main", {"a.txt": "theirs\n"})
     assert await work.prepare() == ("a.txt",)
-    assert (await work.collect()).conflicts == ("a.txt",)
+    assert (await work.collect()).findings == {"a.txt": Problem.MARKERS}
     assert await work.prepare() == ("a.txt",)
     write(work.path, {"a.txt": "both\n"})
     changes = await work.collect()
-    assert (changes.files, changes.conflicts, changes.edited) == (("a.txt",), (), True)
-    await work.push()
+    assert (changes.files, changes.findings, changes.edited) == (("a.txt",), {}, True)
+    await publish(work)
     assert theirs in origin.history(work.branch)
 
 
-@long
 async def test_a_persons_commits_are_never_overwritten(origin: Origin) -> None:
     work = await origin.prepared()
     commit(work.path, {"b.txt": "b\n"})
-    await work.collect()
-    await work.push()
+    await publish(work)
     first = origin.push(work.branch, {CI: "a person may change it"})
-    ours = commit(work.path, {"c.txt": ""})
-    await work.collect()
-    await work.push()
-    assert {first, ours} <= {*origin.history(work.branch)}
+    commit(work.path, {"c.txt": ""})
+    await publish(work)
+    assert origin.history(work.branch)[1] == first
+    assert "c.txt" in origin.files(work.branch)
     second = origin.push(work.branch, {"b.txt": "theirs\n"})
     commit(work.path, {"b.txt": "ours\n"})
     await work.collect()
     with pytest.raises(ForeignCommits, match=r"conflict in b\.txt\. The work is kept"):
-        await work.push()
+        await publish(work)
     assert origin.history(work.branch)[0] == second
     assert await work.prepare() == ("b.txt",)
 
 
-@long
 async def test_a_commit_that_a_person_removed_does_not_come_back(origin: Origin) -> None:
     work = await origin.prepared()
-    kept, _ = commit(work.path, {"b.txt": ""}), commit(work.path, {"unwanted.txt": ""})
-    await work.collect()
-    await work.push()
-    git(origin.bare, "branch", "--force", work.branch, kept)
-    await work.prepare()
-    assert (await work.collect()).files == ("b.txt",)
+    await publish(work, {"b.txt": "b"})
+    await publish(work, {"unwanted.txt": "private"})
+    git(origin.bare, "branch", "--force", work.branch, f"{work.branch}~")
+    await publish(work, {"c.txt": "c"})
+    assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt"]
+    assert len(origin.history(work.branch)) == 3
 
 
 @long
 async def test_another_machine_goes_on_with_the_pushed_branch(origin: Origin) -> None:
     work = await origin.prepared()
     commit(work.path, {"b.txt": ""})
-    await work.collect()
-    await work.push()
+    await publish(work)
     (origin.folder / "runner").rename(origin.folder / "first machine")
     assert (await origin.prepared(12, "Another issue")).branch == "ecos/12-another-issue"
     other = await origin.prepared(1, "A new title")
     assert (other.branch, (other.path / "b.txt").exists()) == (work.branch, True)
 
 
-@long
-@pytest.mark.parametrize("way", ["edit", "rename", "undone", "old side of a merge"])
+@pytest.mark.parametrize("way", ["edit", "rename", "old side of a merge"])
 async def test_workflow_files_need_a_person(origin: Origin, way: str) -> None:
     work = await origin.prepared()
     commit(work.path, {"b.txt": ""} if way in ("rename", "old side of a merge") else {CI: "new"})
     if way == "rename":
         git(work.path, "mv", CI, "ci.yml")
-    elif way == "undone":
-        git(work.path, "revert", "--no-edit", "HEAD")
     elif way != "edit":
         origin.push("main", {CI: "safer"})
         await work.prepare()
-        assert (await work.collect()).workflows == ()
-        git(work.path, "reset", "--hard", "HEAD^")
+        git(work.path, "reset", "--hard", "origin/main^")
         git(work.path, "merge", "-s", "ours", "--no-edit", "origin/main")
-    assert (await work.collect()).workflows == (CI,)
     with pytest.raises(NeedsPerson, match="push it yourself"):
-        await work.push()
+        await publish(work)
     assert origin.branches() == ["main"]
 
 
-@long
 @pytest.mark.parametrize("branch", ["main", "-x", "../../x", "a:main", "+a*"])
 async def test_no_other_branch_is_written(origin: Origin, branch: str) -> None:
     with pytest.raises(Outage, match="branch"):
         await (await origin.runner().of(IssueRef(REPO, 1), "", branch)).prepare()
 
 
-@long
 @posix
 async def test_nothing_that_the_agent_configured_runs(origin: Origin) -> None:
     work, ran, outside = await origin.prepared(), origin.folder / "ran", origin.folder / "outside"
@@ -188,7 +178,9 @@ async def test_nothing_that_the_agent_configured_runs(origin: Origin) -> None:
     async with work.testing():
         write(work.path, {"nested/n.txt": "3"})
     await work.prepare()
-    await work.push()
+    assert (await work.collect()).findings == {"nested": Problem.NESTED}
+    shutil.rmtree(nested)
+    await publish(work)
     await work.remove()
     assert (ran.exists(), outside.read_text()) == (False, "mine")
     assert git(origin.bare, "show", f"{work.branch}:b.txt") == ""
@@ -227,8 +219,7 @@ async def test_removal_keeps_what_was_not_pushed(origin: Origin) -> None:
     git(work.path, "checkout", work.branch)
     write(work.path, {"b.txt": ""})
     commit(done.path, {"c.txt": ""})
-    await done.collect()
-    await done.push()
+    await publish(done)
     for one in origin.runner().kept():
         await one.remove()
     assert (origin.runner().kept(), work.path.exists()) == ([], False)
@@ -246,10 +237,9 @@ async def test_a_rejected_push_says_why_and_keeps_the_work(origin: Origin) -> No
     commit(work.path, {"b.txt": ""})
     await work.collect()
     with pytest.raises(Outage, match=r"cannot push .*api#1: remote: no \?.31mway.* is kept in"):
-        await work.push()
+        await publish(work)
 
 
-@long
 async def test_the_token_is_only_in_the_request(origin: Origin) -> None:
     async def refuse(_: Asked) -> Say:
         return Say(401, headers={"WWW-Authenticate": "Basic"})
@@ -275,7 +265,7 @@ async def test_slots_of_two_runners_share_one_clone(origin: Origin) -> None:
         await work.prepare()
         write(work.path, {f"{number}.txt": ""})
         assert (await work.collect()).files == (f"{number}.txt",)
-        await work.push()
+        await publish(work)
         await work.remove()
 
     await asyncio.gather(*map(slot, range(1, 9)))
@@ -284,7 +274,7 @@ async def test_slots_of_two_runners_share_one_clone(origin: Origin) -> None:
 
 WORKER = """
 import asyncio, os, sys, pathlib
-from tests.runner.git.origin import Origin
+from tests.runner.git.origin import Origin, publish
 async def main():
     origin = Origin(pathlib.Path(sys.argv[1]))
     print("ready", flush=True)
@@ -295,7 +285,7 @@ async def main():
         await work.collect()
         async with work.testing():
             (work.path / "litter").write_text("")
-        await (work.push() if name < "8" else work.remove())
+        await (publish(work) if name < "8" else work.remove())
 asyncio.run(main())
 """
 
@@ -314,8 +304,10 @@ async def test_no_work_is_lost_when_the_runner_is_killed(origin: Origin) -> None
         written |= {*(await worker.stdout.read()).decode().split()}
         await worker.stop()
     files = {*(await (await origin.prepared()).collect()).files}
+    clone = origin.folder / "runner/7/git"
+    kept = git(clone, "log", "--glob=refs/kept/*", "--name-only", "--format=").split()
     assert written
-    assert written <= files
+    assert written <= files.union(kept)
     assert not files & {"litter", "a.txt", CI}
 
 
@@ -334,13 +326,9 @@ async def test_an_empty_repository_says_what_to_do(origin: Origin) -> None:
         await origin.prepared()
 
 
-@long
-async def test_a_push_judges_again_if_the_base_has_moved(origin: Origin) -> None:
-    origin.push("main", {CI: "on: push"})
+async def test_commit_that_a_person_removed_from_the_base_does_not_come_back(origin):
+    origin.push("main", {"private.txt": "private"})
     work = await origin.prepared()
-    write(work.path, {"b.txt": "b"})
-    assert (await work.collect()).workflows == ()
     git(origin.bare, "update-ref", "refs/heads/main", "main~")
-    await origin.prepared(2)
-    with pytest.raises(NeedsPerson):
-        await work.push()
+    await publish(work, {"b.txt": "b"})
+    assert origin.files(work.branch) == ["a.txt", "b.txt"]

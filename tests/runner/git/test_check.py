@@ -1,0 +1,126 @@
+"""What the check refuses, and what it leaves out of the work."""
+
+import pytest
+
+from bot.runner.git import check
+from bot.runner.git.check import Problem, Rules
+from bot.runner.git.workspace import Refused
+from bot.text.secrets import Secrets
+from tests.runner.git.origin import Origin, commit, git, publish, write
+
+pytestmark = pytest.mark.anyio
+KEY = "made-up-7c41d09e5b"
+MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed changes\n"
+
+
+@pytest.fixture
+def origin(tmp_path):
+    return Origin(tmp_path)
+
+
+async def test_findings_stop_the_push_and_reach_no_later_commit(origin, monkeypatch):
+    monkeypatch.setattr(check, "LARGEST", 1_000)
+    work = await origin.prepared(rules=Rules(Secrets([KEY])))
+    files = {"key.py": KEY, "web/.env.local": "A=1", "big.bin": "x" * 1_001, "notes.md": MARKERS}
+    (work.path / "wide.txt").write_bytes(KEY.encode("utf-16"))
+    commit(work.path, files | {".env.example": "A=", "site/page.js": "hello"})
+    write(work.path, {"app/page.js": "hello"})
+    git(work.path, "init", "app")
+
+    assert (await work.collect()).findings == {
+        "key.py": Problem.SECRET,
+        "wide.txt": Problem.SECRET,
+        "web/.env.local": Problem.PRIVATE_FILE,
+        "big.bin": Problem.TOO_LARGE,
+        "notes.md": Problem.MARKERS,
+        "app": Problem.NESTED,
+    }
+    with pytest.raises(Refused, match=r"key\.py holds a secret") as refusal:
+        await publish(work)
+    assert KEY not in str(refusal.value)
+    assert origin.branches() == ["main"]
+
+    (work.path / "app/.git").rename(origin.folder / "away")
+    await publish(work, dict.fromkeys((*files, "wide.txt")))
+    assert origin.files(work.branch) == [".env.example", "a.txt", "app/page.js", "site/page.js"]
+    assert KEY not in git(origin.bare, "log", "-p", "--all")
+
+
+async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
+    origin.push("main", {"old.md": f"{MARKERS}{KEY}\n"})
+    work = await origin.prepared(rules=Rules(Secrets([KEY]), ["fixtures/*"]))
+    files = {"fixtures/.env": MARKERS, "fixtures/a.pyc": "", "old.md": f"{MARKERS}{KEY}\nmore\n"}
+    write(work.path, files | {"fixtures/key": KEY})
+    changes = await work.collect()
+    assert changes.findings == {"fixtures/key": Problem.SECRET}
+    assert {*files} < {*changes.files}
+
+
+@pytest.mark.parametrize("save", [write, commit])
+async def test_litter_and_line_ends_are_no_work(origin, save):
+    origin.push("main", {"opencode.json": "{}"})
+    work = await origin.prepared()
+    litter = (
+        "__pycache__/a.pyc",
+        "web/node_modules/x/i.js",
+        "env/pyvenv.cfg",
+        "env/bin/pip",
+        ".aider.chat.history.md",
+    )
+    save(work.path, dict.fromkeys(litter, "x") | {"a.txt": "one\r\n", "opencode.json": "{ }"})
+    assert (await work.collect()).files == ()
+    assert (work.path / "a.txt").read_bytes() == b"one\n"
+    assert await work.find_ignored_sources() == ()
+
+
+@pytest.mark.parametrize("save", [write, commit])
+async def test_line_ends_follow_the_users_configuration_and_not_the_workspaces(origin, save):
+    origin.configure("[core]\nautocrlf = true\n")
+    work = await origin.prepared()
+    git(work.path, "config", "core.autocrlf", "false")
+    save(work.path, {"a.txt": "one\r\ntwo\r\n"})
+    await publish(work)
+    assert git(origin.bare, "diff", "--numstat", "main", work.branch) == "1\t0\ta.txt"
+
+
+async def test_ignored_source_files_are_found_unless_the_set_up_made_them(origin):
+    origin.push("main", {".gitignore": "lib/\ngenerated/\n*.log\n"})
+    work = await origin.prepared()
+    await work.begin_set_up()
+    write(work.path, {"generated/schema.py": ""})
+    await work.set_up_done()
+    write(work.path, {"src/lib/cart.ts": "", "run.log": ""})
+    assert await work.find_ignored_sources() == ("src/lib/cart.ts",)
+
+
+async def test_file_that_github_deleted_stays_a_conflict_until_it_is_deleted(origin):
+    work = await origin.prepared()
+    await publish(work, {"a.txt": "more\n", "b.txt": "b"})
+    origin.push("main", {"a.txt": None})
+    assert await work.prepare() == ("a.txt",)
+    commit(work.path, {"a.txt": "still more\n"})
+    assert (await work.collect()).findings == {"a.txt": Problem.DELETED}
+
+    await publish(work, {"a.txt": None})
+    assert origin.files(work.branch) == ["b.txt"]
+
+
+async def test_binary_conflict_needs_a_decision_of_the_agent(origin):
+    work = await origin.prepared()
+    await publish(work, {"logo.png": "\0ours"})
+    base = origin.push("main", {"logo.png": "\0theirs"})
+    await work.prepare()
+    assert (await work.collect()).findings == {"logo.png": Problem.CONFLICT}
+
+    await work.prepare()
+    git(work.path, "add", "logo.png")
+    await publish(work)
+    assert git(origin.bare, "rev-parse", f"{work.branch}^2") == base
+
+
+async def test_removal_keeps_a_nested_repository_and_says_where(origin):
+    work = await origin.prepared()
+    write(work.path, {"site/page.js": "hello"})
+    git(work.path, "init", "site")
+    await work.remove()
+    assert (origin.folder / work.set_aside / "site/page.js").exists()

@@ -1,0 +1,164 @@
+"""The commit that is published: its parents, its author, and what GitHub may answer."""
+
+import json
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from bot.errors import Outage
+from bot.runner.git.author import SigningFailed
+from bot.runner.git.workspace import PullClosed, Refused
+from bot.runner.pulls import PullRequest
+from tests.runner.git.origin import Origin, commit, git, publish, write
+
+pytestmark = pytest.mark.anyio
+posix = pytest.mark.skipif(sys.platform == "win32", reason="needs a shell")
+
+
+@pytest.fixture
+def origin(tmp_path):
+    return Origin(tmp_path)
+
+
+def write_script(path, text):
+    write(path.parent, {path.name: f"#!/bin/sh\n{text}\n"})
+    path.chmod(0o700)
+
+
+async def test_pull_request_that_was_retargeted_meanwhile_gets_nothing_of_main(origin):
+    git(origin.bare, "branch", "release", "main")
+    work = await origin.prepared()
+    await publish(work, {"b.txt": "b"})
+    origin.push("main", {"unreleased.txt": "new"})
+    fix = origin.push("release", {"fix.txt": "fix"})
+    await work.prepare()
+    origin.pulls[work.branch] = PullRequest(2, "open", base="release")
+
+    await publish(work, {"c.txt": "c"})
+
+    assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt", "fix.txt"]
+    assert git(origin.bare, "rev-parse", f"{work.branch}^2") == fix
+
+
+async def test_work_after_a_rejection_starts_from_the_base_on_a_new_branch(origin):
+    work = await origin.prepared()
+    await publish(work, {"rejected.txt": "no"})
+    origin.pulls[work.branch] = PullRequest(2, "closed", base="main")
+    with pytest.raises(PullClosed):
+        await publish(work, {"late.txt": "late"})
+
+    again = await origin.prepared()
+    await publish(again, {"b.txt": "b"})
+
+    assert origin.files("ecos/1-add-it-2") == ["a.txt", "b.txt"]
+    assert git(work.shared.parent, "show", f"{again.set_aside.split()[0]}:late.txt") == "late"
+
+
+async def test_agent_that_resets_the_branch_undoes_no_persons_commit(origin):
+    work = await origin.prepared()
+    await publish(work, {"b.txt": "b"})
+    origin.push(work.branch, {"theirs.txt": "theirs"})
+    await work.prepare()
+    git(work.path, "reset", "--hard", "HEAD~")
+    await publish(work, {"c.txt": "c"})
+    assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt", "theirs.txt"]
+
+
+async def test_work_that_changed_after_its_check_is_not_published(origin):
+    work = await origin.prepared()
+    write(work.path, {"b.txt": "b"})
+    stale = await work.collect()
+    origin.push("main", {"theirs.txt": "theirs"})
+    await work.prepare()
+    assert not await work.publish(stale, "Add it")
+    assert origin.branches() == ["main"]
+
+
+@posix
+async def test_branch_that_is_set_back_just_before_the_push_is_not_restored(origin):
+    work = await origin.prepared()
+    await publish(work, {"private.txt": "private"})
+    # The signing program runs between the last fetch and the push.
+    write_script(
+        origin.folder / "sign",
+        f"git --git-dir='{origin.bare}' branch --force {work.branch} main; cat >/dev/null\n"
+        r"printf '\n[GNUPG:] SIG_CREATED \n' >&2; echo signature",
+    )
+    origin.configure(f"[commit]\ngpgsign\n[gpg]\nprogram = {origin.folder / 'sign'}\n")
+    await publish(await origin.prepared(), {"b.txt": "b"})
+    assert origin.files(work.branch) == ["a.txt", "b.txt"]
+
+
+@posix
+@pytest.mark.parametrize(
+    ("reason", "error"),
+    [
+        ("GH013: GITHUB PUSH PROTECTION", Refused),
+        ("no b.txt here", Refused),
+        ("GH007: private address", Outage),
+    ],
+)
+async def test_refused_push_goes_to_the_agent_only_if_it_is_about_content(origin, reason, error):
+    work = await origin.prepared()
+    write_script(origin.bare / "hooks/pre-receive", f"echo '{reason}'; exit 1")
+    with pytest.raises(error, match=reason):
+        await publish(work, {"b.txt": "b"})
+
+
+@pytest.mark.parametrize("condition", ["gitdir:**/person/", "hasconfig:remote.*.url:**/origin.git"])
+async def test_identity_comes_from_the_users_conditional_configuration(
+    origin, condition, monkeypatch
+):
+    write(origin.folder, {"office": "[user]\nemail = mira@office.example\n"})
+    origin.configure(
+        f'[user]\nname = Mira\nemail = mira@home.example\n[includeIf "{condition}"]\npath = office\n'
+    )
+    monkeypatch.chdir(origin.person)
+    work = await origin.prepared()
+    for checkout in (origin.person, work.path):
+        git(checkout, "config", "user.name", "Somebody else")
+    await publish(work, {"b.txt": "b"})
+    assert (
+        git(origin.bare, "log", "-1", "--format=%an %ce", work.branch) == "Mira mira@office.example"
+    )
+
+
+@pytest.mark.skipif(not shutil.which("ssh-keygen"), reason="needs ssh-keygen")
+async def test_commit_is_signed_and_a_locked_key_fails_without_a_prompt(origin):
+    def use_new_key(name, passphrase):
+        key = (origin.folder / name).as_posix()
+        subprocess.run(
+            ["ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-f", key], check=True
+        )
+        origin.configure(
+            f"[commit]\ngpgsign = yes\n[gpg]\nformat = ssh\n[user]\nsigningkey = {key}\n"
+        )
+
+    use_new_key("locked", "made-up words")
+    with pytest.raises(SigningFailed, match="passphrase"):
+        await publish(await origin.prepared(), {"b.txt": "b"})
+
+    use_new_key("open", "")
+    await publish(await origin.prepared())
+    assert "gpgsig" in git(origin.bare, "cat-file", "commit", "ecos/1-add-it")
+
+
+async def test_workspace_of_an_earlier_version_publishes_only_its_unpushed_changes(origin):
+    work = await origin.prepared()
+    await publish(work, {"private.txt": "private"})
+    commit(work.path, {".env": "A=1"})
+    origin.push("main", {"theirs.txt": "theirs"})
+    git(work.path, "pull", "--no-rebase", "--no-edit", str(origin.bare), "main")
+    write(work.path, {".env": None, "b.txt": "b"})
+    file = work.path.with_suffix(".json")
+    record = json.loads(file.read_bytes())
+    released = ("ref", "remote", "branch", "commit", "pushed", "busy", "set_up")
+    file.write_text(json.dumps({key: record[key] for key in released}), "utf-8")
+    git(origin.bare, "branch", "--force", work.branch, "main~")
+
+    await publish(await origin.prepared())
+
+    assert origin.files(work.branch) == ["a.txt", "b.txt", "theirs.txt"]
+    assert ".env" not in git(origin.bare, "log", "--all", "--name-only")
