@@ -74,7 +74,7 @@ _BREAK = r"""(?:[\s"',>#]|\\[rn]|\+\s){0,200}+"""
 """Between the lines of a key, also where that is quoted or in source code."""
 _PRIVATE_KEY = re.compile(
     r"-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY(?: BLOCK)?-----"
-    rf"(?:{_BREAK}(?:Proc-Type|DEK-Info|Version|Comment): [^\n\\]{{0,100}}){{0,4}}"
+    rf"(?:{_BREAK}(?:Proc-Type|DEK-Info|Version|Comment): [^\n\\]{{0,100}}+){{0,4}}+"
     rf"(?:{_BREAK}[A-Za-z0-9+/=]{{40,}}+)++"
     rf"(?:(?:{_BREAK}[A-Za-z0-9+/=]++){{0,2}}{_BREAK}-----END [A-Z0-9 ]{{1,40}}-----)?"
 )

@@ -1,0 +1,114 @@
+"""No known secret leaves the runner's machine by a log or a call."""
+
+import json
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.cli.client.remote import mask_in_run
+from bot.cli.output.redaction import Redaction
+from bot.features.claims.tools.arguments import Ask
+from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
+from bot.runner.agents import supervise
+from bot.runner.agents.output import READERS
+from bot.runner.folder import Folder
+from tests.runner.agents.jobs import TOKEN, job_of, python, with_variables
+
+LONG = "madeup4471902356q"
+SHORT = "madeup9083"
+"""It has no fingerprint, so only the agent's machine can mask it."""
+CARELESS_AGENT = """
+import http.client, json, os, subprocess, sys
+env = os.environ
+item, long, short = env["ECOS_ITEM"], env["A_KEY"], env["DB_PASS"]
+ecos = [sys.executable, "-m", "bot"]
+
+def write_note(text):
+    params = {"name": "note", "arguments": {"item": item, "text": text}}
+    return json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": params})
+
+bot = http.client.HTTPConnection(env["ECOS_URL"].split("/")[2])
+bot.request("POST", "/mcp", write_note("by HTTP " + long), {"authorization": "Bearer " + env["ECOS_TOKEN"]})
+bot.getresponse().read()
+print("printed", long, short)
+with subprocess.Popen([*ecos, "mcp"], stdin=-1, stdout=-1, text=True) as server:
+    print(write_note("by stdio " + short), file=server.stdin, flush=True)
+    server.stdout.readline()
+subprocess.run([*ecos, "ask", item, "by terminal " + short])
+"""
+
+
+def read_all_files(folder: Path) -> bytes:
+    return b"".join(file.read_bytes() for file in folder.rglob("*") if file.is_file())
+
+
+@pytest.mark.anyio
+async def test_a_careless_agent_leaves_no_secret_in_ledger_logs_or_comments(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        lab.open("api", "Chat")
+        lab.profiles[PROFILE] = {
+            "command": [sys.executable, "-c", CARELESS_AGENT],
+            "variables": ["A_KEY", "DB_PASS", "PYTHONPATH"],
+        }
+        await lab.stage.rest()
+        async with lab.runner("--once", A_KEY=LONG, DB_PASS=SHORT) as runner:
+            await lab.until(lambda: runner.ended, runner)
+        await lab.stage.rest()
+        shown = f"{lab.stage.world.store.comments} {runner.events}"
+
+    stored = read_all_files(tmp_path)
+    ways = (b"by HTTP", b"by stdio", b"by terminal", b"printed")
+    assert [way for way in ways if way + b" ***" not in stored] == []
+    assert stored.count(b"madeup") == 0
+    assert "by terminal" in shown
+    assert "madeup" not in shown
+
+
+@pytest.mark.anyio
+async def test_the_log_of_tests_masks_each_source_of_secrets(tmp_path: Path) -> None:
+    values = [f"{LONG}{number}" for number in range(6)]
+    job = job_of(
+        tmp_path,
+        command=["agent", "--api-key", values[0], f"--token={values[1]}"],
+        environment={"A_AUTH": values[2]},
+        variables=["DB_PASS"],
+        test=python(f"print(*{[*values, TOKEN]})"),
+    )
+    job = with_variables(job, DB_PASS=values[3], ECOS_WEBHOOK_SECRET=values[4])
+
+    ending = await supervise.run_tests(replace(job, tokens=(values[5],)))
+
+    assert ending.output.splitlines()[-1].split() == ["***"] * 7
+
+
+def test_a_password_that_names_the_repository_is_masked_only_in_texts() -> None:
+    call = Ask(f"{SHORT}#1", SHORT)
+    assert mask_in_run(call, {"DB_PASS": SHORT, "ECOS_CLAIM": "1"}) == Ask(f"{SHORT}#1", "***")
+
+
+def test_a_long_streamed_line_is_not_broken_inside_a_key(tmp_path: Path) -> None:
+    reader = READERS["gemini"](tmp_path)
+    pieces = ("word " * 400 + LONG[:9], f"{LONG[9:]}\n")
+    lines = [reader.line(json.dumps({"delta": True, "content": piece})) for piece in pieces]
+    assert lines[1] == LONG
+
+
+def test_errors_of_the_terminal_hide_the_same_forms() -> None:
+    assert "q7Zr" not in Redaction(())("npm_" + "q7Zr" * 9)
+
+
+@pytest.mark.anyio
+async def test_an_error_that_quotes_a_secret_is_masked_in_event_and_log(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        item = lab.open("api", "Chat")
+        lab.profiles[PROFILE] |= {"setup": [f"./{SHORT}"], "variables": ["DB_PASS"]}
+        await lab.stage.rest()
+        async with lab.runner("--once", DB_PASS=SHORT) as runner:
+            await lab.until(lambda: runner.ended, runner)
+
+    log = Folder(tmp_path / MACHINE).issue(item).log
+    for shown in (str(runner.events), log.read_text("utf-8")):
+        assert "./***" in shown
+        assert SHORT not in shown

@@ -1,0 +1,95 @@
+"""Which values and forms count as secrets. All are made up, and keys are assembled so that no scanner finds one."""
+
+import json
+
+import pytest
+
+from bot.text.fingerprints import recognize_values
+from bot.text.secrets import Secrets, read_secrets
+
+VALUE = "madeup4471902356q"
+NOISE = "q7Zr4Lw9" * 8
+BEGIN, END = (f"-----{word} RSA PRIVATE KEY-----" for word in ("BEGIN", "END"))
+PEM = f"{BEGIN}\n{NOISE}\n{NOISE[::-1]}\nAb==\n{END}"
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "secret"),
+    [
+        *((name, VALUE, VALUE) for name in ("A_KEY_2", "DB_PASS", "PGPASSWORD", "gateway_auth")),
+        ("DB_PASS", "84736251", "84736251"),
+        ("DB_PASS", 'été"4471é', json.dumps('été"4471é')[1:-1]),
+        ("DB_PASS", "made/up+4471", "made%2Fup%2B4471"),
+        ("A_SECRET", f"/{NOISE}", f"/{NOISE}"),
+        ("A_TOKEN", f'"{VALUE}"\r\n', VALUE),
+        ("A_KEYS", f"{NOISE},{VALUE}", VALUE),
+        ("A_AUTH", f"Bearer {VALUE}", VALUE),
+        ("A_AUTH", f"nora:{VALUE}", VALUE),
+        ("DATABASE_URL", "postgres://nora:made%40up4471@db/app", "made@up4471"),
+        ("BASE_URL", f"https://{NOISE}@example.org", NOISE),
+        ("BASE_URL", f"https://example.org/v1?api_key={VALUE}&a=1", VALUE),
+        ("CONFIG", json.dumps({"options": {"apiKey": VALUE}}), VALUE),
+        ("HEADERS", f"Authorization: Bearer {VALUE}", VALUE),
+        ("SIGNING_KEY", PEM, NOISE),
+        ("SIGNING_KEY", PEM.replace("\n", "\\n"), NOISE),
+    ],
+    ids=lambda text: text[:12],
+)
+def test_a_secret_in_a_variable_is_found_and_masked(name: str, value: str, secret: str) -> None:
+    secrets = Secrets(read_secrets({name: value}))
+    assert secrets.find_known(f"a {secret} b") == {secret}
+    assert secrets.mask(f"a {secret} b") == "a *** b"
+
+
+@pytest.mark.parametrize(
+    "setting",
+    [
+        *(f"A_KEY={value}" for value in ("", "q7Zr4Lw", "true", "password", "localhost", "ollama")),
+        *(f"A_KEY={value}" for value in ("not-needed", "sk-no-key-required", "Password123")),
+        *(f"A_KEY={value}" for value in ("12345678", "/home/nora/id", r"C:\Users\nora\id")),
+        "A_AUTH=https://example.org/login",
+        "GIT_AUTHOR_NAME=Nora Lambert",
+        "GIT_AUTHOR_DATE=2020-02-03",
+        "MAX_TOKENS=16777216",
+        "AUTH_MODE=kerberos",
+        "PROXY_BYPASS=example.org",
+        "DATABASE_URL=postgres://postgres:postgres@localhost/app",
+        'CONFIG={"apiKey": "{env:HOUSE_KEY}"}',
+        "AWS_ACCESS_KEY_ID=AKIA" + "IOSFODNN7EXAMPLE",
+    ],
+)
+def test_an_ordinary_setting_is_no_secret(setting: str) -> None:
+    name, _, value = setting.partition("=")
+    assert Secrets(read_secrets({name: value})).find(setting) == set()
+
+
+@pytest.mark.parametrize(
+    "key",
+    [
+        *(start + NOISE for start in ("ghp_", "github_pat_", "sk-", "sk-ant-api03-", "hf_")),
+        "ecos_" + "5f1c" * 12,
+        "AKIA" + NOISE[:16].upper(),
+        *(PEM.replace("\n", end) for end in ("\n", "\r\n", "\\n", '\\n"\n    "')),
+    ],
+    ids=lambda key: key[:6],
+)
+def test_an_unknown_key_of_a_well_known_form_is_masked(key: str) -> None:
+    assert Secrets().find(f'a="{key}"') == {key}
+    assert Secrets().find_known(key) == set()
+    assert Secrets().mask(f"a\\n{key} b") == "a\\n*** b"
+
+
+def test_code_about_keys_has_no_secret() -> None:
+    code = f"startswith('{BEGIN}') {END} task-{NOISE} sk-fading-circle ghp_{'x' * 36}"
+    assert Secrets([PEM.replace("q", "p")]).find(code) == set()
+
+
+def test_secrets_that_overlap_leave_no_rest() -> None:
+    assert Secrets(["madeup4471", "4471902356q"]).mask(f"{VALUE}, {VALUE}") == "***, ***"
+
+
+def test_fingerprints_recognize_only_values_that_are_too_long_to_guess() -> None:
+    fingerprints = Secrets([VALUE, VALUE[:15]]).take_fingerprints()
+    assert len(fingerprints) == 1
+    assert VALUE[-8:] not in str(fingerprints)
+    assert [*recognize_values(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [VALUE, VALUE]
