@@ -30,7 +30,7 @@ PEM = f"{BEGIN}\n{NOISE}\n{NOISE[::-1]}\nAb==\n{END}"
         ("BASE_URL", f"https://example.org/v1?api_key={VALUE}&a=1", VALUE),
         ("CONFIG", json.dumps({"options": {"apiKey": VALUE}}), VALUE),
         ("HEADERS", f"Authorization: Bearer {VALUE}", VALUE),
-        ("SIGNING_KEY", PEM, NOISE),
+        ("SIGNING_KEY", PEM.replace("Z", "+"), NOISE.replace("Z", "+")),
         ("SIGNING_KEY", PEM.replace("\n", "\\n"), NOISE),
     ],
     ids=lambda text: text[:12],
