@@ -28,6 +28,7 @@ from benchmarks import (
     messaging,
     pbft,
     performance,
+    push_check,
     reading,
     reply,
     run,
@@ -60,6 +61,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "performance": performance.run,
     "scan": scan.run,
     "run": run.run,
+    "push-check": push_check.run,
 }
 SIZES = {
     "run": replace(FULL, repetitions=1),
