@@ -5,11 +5,11 @@ from dataclasses import dataclass, replace
 from typing import Literal, TypedDict
 
 from bot.errors import Outage
+from bot.github.own.agent_mark import has_agent_mark
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
 from bot.state.feature_tables.claims import Holder
 from bot.state.model import State
-from bot.text.agent_mark import has_agent_mark
 from bot.text.hidden import with_quotes_marked, without_hidden, without_invisible
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 

@@ -49,7 +49,7 @@ def write_commit_message(parts: Parts, job: Job) -> str:
 async def deliver(
     parts: Parts, job: Job, workspace: Workspace, context: Entry, evidence: Evidence
 ) -> PullRequest:
-    """Open the pull request of a pushed branch, or comment on the open one. Raises Outage, and may be repeated.
+    """Open the pull request of a pushed branch, or comment on the one it has. Raises Outage, and may be repeated.
 
     A description is never written again, since a person may have edited it.
     """
@@ -60,7 +60,7 @@ async def deliver(
     title = write_title(_mask_title(parts, job))
     pull = await parts.pulls.open(workspace.ref, workspace.branch, title, body)
     has_news = report.summary or report.broke_off or report.ignored
-    if has_news and pull.state == "open" and not pull.created:
+    if has_news and not pull.created:
         ref = IssueRef(workspace.ref.repo, pull.number)
         await comment_once(
             parts.pulls.github, ref, write_comment(job, report), write_mark(job, report)

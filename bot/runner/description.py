@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.features.claims.runs.arguments import Job
+from bot.github.own.agent_mark import write_agent_mark
 from bot.github.writes.marker import digest
-from bot.text.agent_mark import write_agent_mark
-from bot.text.disarm import disarm_text, disarm_words, quote_disarmed
+from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
 from bot.text.escape import quoted
 from bot.text.hidden import without_hidden, without_invisible
 from bot.text.links import read_links
@@ -156,10 +156,3 @@ def _join_blocks(*blocks: str) -> str:
 
 def _get_texts(job: Job) -> Macros:
     return _TEXTS[Language(job.language)]
-
-
-title_of = write_title
-
-
-def body_of(job: Job, profile: str, *, tested: bool) -> str:
-    return write_description(job, Report(profile=profile, tests=["test"] if tested else []))

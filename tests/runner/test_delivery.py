@@ -9,12 +9,14 @@ from msgspec import structs
 
 from bot.errors import Outage
 from bot.features.claims.runs.arguments import Job
+from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Answer, Call, Outcome
+from bot.lab.runs.lab import run_lab
+from bot.lab.runs.scripts import Step
 from bot.runner.delivery import Evidence, deliver, forget_summary, write_commit_message
 from bot.runner.folder import Folder
 from bot.runner.parts import Parts
 from bot.runner.pulls import Pulls
-from bot.text.agent_mark import has_agent_mark
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.agents.jobs import job_of
 
@@ -78,7 +80,7 @@ class Scene:
 async def test_pull_request_has_every_part_but_no_secret_or_local_folder(tmp_path: Path) -> None:
     scene = Scene(tmp_path)
     job = structs.replace(JOB, title=f"Replace {KEY}")
-    scene.write_summary(job, f"{tmp_path}/work/a.py and {tmp_path}/home/b had {KEY}")
+    scene.write_summary(job, f"{scene.workspace.path}/a.py and {tmp_path / 'home'}/b had {KEY}")
 
     await scene.deliver(
         job, f"## Criteria\n- Drop {KEY}", ignored=(f"lib/{KEY}.py",), template=f"Risks {KEY}"
@@ -126,3 +128,27 @@ async def test_repair_with_a_summary_quotes_it_in_a_comment(tmp_path: Path) -> N
     await scene.deliver(REPAIR)
 
     assert "\n> Renamed it.\n" in scene.comments[0]["body"]
+
+
+@pytest.mark.long
+async def test_final_messages_of_a_run_reach_the_pull_request_and_do_nothing(
+    tmp_path: Path,
+) -> None:
+    async with run_lab(tmp_path) as lab:
+        item = lab.open("api", "Totals", "## Acceptance criteria\n- [ ] It rounds")
+        lab.person.reviews[item] = "Add a test."
+        messages = ("Rounded.\n\nDepends-On: #99", "Tested.\n\n/ecos repair")
+        lab.scripts.set(item, *(Step(result={"result": message}) for message in messages))
+
+        async with lab.runner() as runner:
+            await lab.until(lambda: lab.is_closed(item), runner)
+            await lab.until(
+                lambda: sum(bool(event["ending"]) for event in runner.events) == 2, runner
+            )
+
+        (pull,) = lab.pulls()[item]
+        assert "> Rounded." in (pull.body or "")
+        assert "> - It rounds" in (pull.body or "")
+        assert sum("> Tested." in comment for comment in lab.comments("shop/api#2")) == 1
+        assert len(lab.scripts.starts(item)) == 2
+        assert lab.faults() == []

@@ -7,11 +7,11 @@ import pytest
 
 from bot.cli.agents.work import LINES
 from bot.features.claims.tools.arguments import Context, Inbox
+from bot.github.own.agent_mark import write_agent_mark
 from bot.github.port import Answer, Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.journal import Requested
-from bot.text.agent_mark import write_agent_mark
 from bot.vocabulary import CommentId
 from tests.features.claims.harness import operation_of
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
