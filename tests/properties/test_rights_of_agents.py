@@ -328,7 +328,8 @@ class WorldOfOneIssue(World):
         self.harness.settle()
         self.harness.run(self.harness.request(OPERATOR, runs.Enroll("coder")))
         self.harness.says("anna", CHORE, "/ecos stop")
-        self.harness.says("anna", self.item, f"Depends on {self.case.hidden}\n\n/ecos waive")
+        self.harness.says("anna", self.case.hidden, f"Needed-By: {self.item}")
+        self.harness.does(acts.CloseIssue, "anna", self.case.hidden)
 
     def play(self, hidden_acts: int) -> list[str]:
         harness, asked = self.harness, runs.Next("coder", "laptop", plan=PLAN, lasting=86_400)
