@@ -82,3 +82,10 @@ def open_file_limit() -> int:
 
         limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     return limit
+
+
+def write_script(path: Path, content: bytes) -> None:
+    """Write a file that its owner can run. One with the same content stays, since it may be running."""
+    if not path.exists() or path.read_bytes() != content:
+        path.write_bytes(content)
+    path.chmod(0o700)

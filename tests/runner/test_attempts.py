@@ -262,3 +262,23 @@ async def test_a_missing_test_program_costs_no_second_agent(lab: Lab) -> None:
     await ecos(lab, "resume", PROFILE)
     await start(lab, "--once")
     assert ([*lab.pulls()], len(lab.scripts.starts(item))) == ([item], 1)
+
+
+@in_lab
+async def test_unfinished_or_refused_work_goes_to_the_next_attempt(lab):
+    finished, idle, last, careless = (lab.open("api", title) for title in "ABCD")
+    crash = Step(exit_code=1)
+    lab.scripts.set(finished, crash, Step())
+    lab.scripts.set(idle, crash, Step(write={}))
+    lab.scripts.set(last, crash, crash)
+    lab.scripts.set(careless, Step(write={".env": "A=1"}), Step())
+    lab.profiles[PROFILE]["limits"] = {"attempts": 2}
+    lab.person.merges = False
+
+    _, said = await start(lab, "--once", "--slots", "4")
+
+    warns = {item: "broke off" in pull.body for item, (pull,) in lab.pulls().items()}
+    assert warns == {finished: False, idle: True, last: True}
+    assert [len(lab.scripts.starts(item)) for item in warns] == [2, 2, 2]
+    assert ".env is a file for credentials" in lab.scripts.starts(careless)[1].prompt
+    assert "The work is kept in" in said

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from bot.errors import UserMistake
 from bot.runner.git.program import Git, GitFailed
+from bot.system.files import write_script
 
 SIGNING_SECONDS = 30
 _NOBODY = {"user.name": "ecos", "user.email": "ecos@localhost"}
@@ -70,9 +71,7 @@ class Author:
 
     def _forbid_prompts(self, git: Git, settings: dict[str, str]) -> Git:
         script = self._clone.parent / "quiet-gpg"
-        if not script.exists() or script.read_bytes() != _QUIET_GPG:
-            script.write_bytes(_QUIET_GPG)
-        script.chmod(0o700)
+        write_script(script, _QUIET_GPG)
         program = settings.get("gpg.openpgp.program") or settings.get("gpg.program", "gpg")
         git = git.at(
             self._clone.parent, ECOS_GPG=program, SSH_ASKPASS="false", SSH_ASKPASS_REQUIRE="force"
