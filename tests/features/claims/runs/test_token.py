@@ -14,6 +14,8 @@ from bot.messaging.tokens import OPERATOR
 from bot.operations import OPERATIONS
 from bot.record.clients import Ending
 from tests.cli.living import lived_in, sandbox, settled
+from tests.features.claims.harness import grant_of
+from tests.features.claims.runs.crew import PROFILE, RunHarness
 
 pytestmark = pytest.mark.anyio
 ALLOWED = {f"work.{name}" for name in ("context", "note", "ask", "block", "discovered", "claim")}
@@ -71,11 +73,20 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
         assert "there is no tool" in str(refused)
         listed = (await call(token, "tools/list", "/mcp"))["result"]["tools"]
         assert {f"work.{tool['name']}" for tool in listed} == ALLOWED
-        events = await web.get("/events", headers={"authorization": f"Bearer {token}"})
-        assert events.status_code == 403
+        async with web.stream(
+            "GET", "/events", headers={"authorization": f"Bearer {token}"}
+        ) as events:
+            assert events.status_code == 403
 
         assert (await call(token, "work.ask", item=item, question="Which?"))["result"]["ok"]
         assert "has ended" in str(await call(token, "work.context", item=item))
         await runner(END, runs.End("coder", job.token, Ending.NO_CHANGE))
         assert "wrong or revoked" in str(await call(token, "work.context", item=item))
     assert token.encode() not in stored(tmp_path)
+
+
+def test_agent_cannot_end_the_attempt_of_another_profile() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    harness.run(harness.request(grant_of("ada"), runs.End(PROFILE, job.token, Ending.QUOTA)))
+    assert harness.beat(job).stop is None

@@ -1,0 +1,138 @@
+"""An attempt spends and pushes only what the bot allows. The attempts run in this process, which keeps them quick."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import aclosing
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import pytest
+
+from bot.api.rpc.caller import Address
+from bot.cli.client import remote
+from bot.config.user_token import user_auth
+from bot.errors import Outage
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import BEAT, ENROLL, LIST, NEXT, SET
+from bot.lab.runs.lab import PROFILE, TOKEN, USER, Lab, run_lab, shop
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.runner import attempt as attempts
+from bot.runner.agents.profiles import Profile
+from bot.runner.attempt import Attempt
+from bot.runner.connection import Connection
+from bot.runner.folder import Folder
+from bot.runner.git.workspace import Workspaces
+from bot.runner.github import RunnerGitHub
+from bot.runner.parts import Parts
+from bot.runner.pulls import Pulls
+from bot.vocabulary import Duration, RepoName
+
+pytestmark = pytest.mark.anyio
+
+
+@dataclass
+class Machine:
+    """A runner's machine, with one ready issue."""
+
+    lab: Lab
+    parts: Parts
+    offline: asyncio.Event
+
+    async def claim_issue(self, agent: str, test: str = "true") -> Attempt:
+        """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
+        request = runs.Next(PROFILE, "laptop", limits=runs.Limits(dollars=2))
+        job = (await self.parts.bot.call(NEXT, request)).job
+        assert job
+        command = ("sh", "-c", agent, "{dollars}")
+        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
+        return Attempt(replace(self.parts, profile=profile), 1, job, lambda _: None)
+
+
+@pytest.fixture
+async def machine(tmp_path: Path) -> AsyncIterator[Machine]:
+    async with run_lab(tmp_path, shop("api", "web", policy={"trust": []})) as lab:
+        lab.open("api", "Add a table")
+        await lab.stage.rest()
+        environment = lab.environment()
+        offline = asyncio.Event()
+
+        def find_bot() -> Address:
+            if offline.is_set():
+                raise Outage("no bot runs")
+            return remote.address(environment)
+
+        bot = Connection(find_bot, Duration(60_000))
+        api_url = lab.stage.box.api_url
+        auth = user_auth("127.0.0.1", environment, lambda _: None, "a test")
+        async with aclosing(bot), RunnerGitHub(api_url, auth) as github:
+            await bot.call(ENROLL, runs.Enroll(PROFILE))
+            folder = Folder(tmp_path / "runner")
+            pulls = Pulls(github, api_url, lambda: TOKEN)
+            parts = Parts(
+                profile=Profile(PROFILE),
+                bot=bot,
+                folder=folder,
+                pulls=pulls,
+                workspaces=Workspaces(folder.work, pulls, environment),
+                environment=environment,
+                report=lambda _: None,
+            )
+            with folder.named(PROFILE):
+                yield Machine(lab, parts, offline)
+
+
+async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: Machine) -> None:
+    report = '{"type": "result", "total_cost_usd": 0.5}'
+    attempt = await machine.claim_issue(f"case $0 in 2|2.0*) echo '{report}';; esac")
+    await attempt.end(await attempt.run())
+    assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0.5
+
+
+async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: Machine) -> None:
+    killed = await machine.claim_issue("true")
+    await machine.parts.bot.call(BEAT, runs.Beat(PROFILE, killed.job.token, seconds=1))
+    resumed = await machine.claim_issue("true")
+    assert "the cost is not known" in (await resumed.run()).detail
+    assert resumed.progress.seconds == 0
+
+
+async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
+    machine: Machine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(attempts, "BEAT_SECONDS", 3_600)
+    testing = tmp_path / "testing"
+    test = f"touch '{testing}'; while [ -e '{testing}' ]; do sleep 0.05; done"
+    attempt = await machine.claim_issue("echo new > table.txt", test)
+    running = asyncio.create_task(attempt.run())
+    await machine.lab.until(lambda: testing.exists() or running.done())
+    await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))
+    testing.unlink()
+    assert (await running).ending is Ending.STOPPED
+    assert machine.lab.pulls() == {}
+
+
+async def test_agent_is_stopped_when_its_claim_cannot_be_renewed(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(attempts, "BEAT_SECONDS", 0.1)
+    monkeypatch.setattr(attempts, "UNRENEWED", 0)
+    attempt = await machine.claim_issue("echo working; sleep 600")
+    running = asyncio.create_task(attempt.run())
+    await machine.lab.until(lambda: attempt.progress.line or running.done())
+    machine.offline.set()
+    assert (await asyncio.wait_for(running, 30)).detail == "the claim could not be renewed"
+
+
+async def test_prompt_has_nothing_of_a_repository_that_the_readers_cannot_see(
+    machine: Machine, tmp_path: Path
+) -> None:
+    lab = machine.lab
+    hidden = lab.open("web", "Hidden from the readers of api")
+    lab.comment("shop/api#1", f"Depends-On: {hidden}")
+    await lab.stage.rest()
+    lab.act(acts.CloseIssue(USER, RepoName("shop", "web"), 1))
+    await lab.stage.rest()
+    attempt = await machine.claim_issue(f"cat > '{tmp_path}/prompt'")
+    await attempt.run()
+    assert "Hidden from" not in (tmp_path / "prompt").read_text("utf-8")
