@@ -53,7 +53,7 @@ from bot.features.sessions.tools.view import nearest
 from bot.features.sessions.yjs.service import Sessions
 from bot.features.sessions.yjs.store import Store
 from bot.github.app_auth import AppAuth, UserAuth, load_key
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.limits import Limits as GitHubLimits
 from bot.github.own.attribution import Attribution
 from bot.github.own.authorship import Authorship
@@ -193,7 +193,7 @@ class Bot:
         self.member = self.group.member if isinstance(self.group, GroupService) else None
         self.pbft = pbft = self.group if isinstance(self.group, PbftService) else None
         self.duty = pbft.duty if pbft else Duty.ALL
-        self.github = GithubkitClient(
+        self.github = HttpGitHub(
             settings.github_api_url, _auth(settings, pbft, machine), timeout=timeouts.client_timeout
         )
         client = self._client(adapters.now)

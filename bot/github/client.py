@@ -64,7 +64,7 @@ class _Raw:
     content: bytes | None
 
 
-class GithubkitClient:
+class HttpGitHub:
     """GitHub over HTTP. Open it once for the whole process: ``async with client``.
 
     ``auth``: the App, the user, or a token for every call. ``timeout`` (seconds) limits one :meth:`send` as a whole,

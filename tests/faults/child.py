@@ -30,7 +30,7 @@ from bot.cluster.raft.engine import Raft
 from bot.config.settings import Settings
 from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.tools.arguments import AgentRow
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.limits import Limits
 from bot.github.writes.marker import marker_of, marks_roll_up
 from bot.github.writes.task import WriteTimeouts
@@ -139,7 +139,7 @@ class Orders:
             return real(connection, request)
 
         if moment == "confirmed":
-            around(GithubkitClient, "send", confirmed)
+            around(HttpGitHub, "send", confirmed)
         else:
             around(AsyncHTTP11Connection, "_send_request_body", leaving)
 

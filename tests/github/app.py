@@ -7,7 +7,7 @@ import jwt
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, generate_private_key
 
 from bot.github.app_auth import AppAuth
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.port import Call
 from bot.vocabulary import DAY, InstallationId, Instant
 from tests.github.tiny_server import Asked, Say, TinyServer
@@ -41,9 +41,9 @@ def comment() -> Call:
 
 def client(
     server: TinyServer | str, *, clock: Clock | None = None, timeout: float = DAY / 1000
-) -> GithubkitClient:
+) -> HttpGitHub:
     url = server if isinstance(server, str) else server.url
-    return GithubkitClient(url, AppAuth("1", key(), clock or Clock()), timeout=timeout)
+    return HttpGitHub(url, AppAuth("1", key(), clock or Clock()), timeout=timeout)
 
 
 def claims(asked: Asked) -> dict[str, Any]:

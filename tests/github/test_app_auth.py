@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.serialization import (
 
 from bot.errors import Misconfigured
 from bot.github.app_auth import AppAuth, Token, load_key
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
 from bot.system.tasks import cancel
 from tests.github.app import (
@@ -67,7 +67,7 @@ def test_a_bad_key_is_refused_without_being_quoted(name: str) -> None:
 
 
 def scene(
-    script: Script, play: Callable[[GithubkitClient, Clock], Awaitable[list[Outcome]]]
+    script: Script, play: Callable[[HttpGitHub, Clock], Awaitable[list[Outcome]]]
 ) -> tuple[list[Outcome], TinyServer]:
     async def run() -> tuple[list[Outcome], TinyServer]:
         clock = Clock()
@@ -115,7 +115,7 @@ def test_the_jwt_is_signed_again_only_after_some_minutes() -> None:
 
 
 def test_fifty_calls_on_a_cold_cache_fetch_one_token() -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return list(await asyncio.gather(*(github.send(get(f"/x/{n}")) for n in range(50))))
 
     outcomes, server = scene(minting("one"), play)
@@ -124,7 +124,7 @@ def test_fifty_calls_on_a_cold_cache_fetch_one_token() -> None:
 
 
 def test_whoever_gives_up_waiting_leaves_the_token_to_the_others() -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         impatient = asyncio.create_task(github.send(get("/a")))
         background = asyncio.create_task(github.send(get("/b")))
         await asyncio.sleep(0)
@@ -152,7 +152,7 @@ def test_no_request_for_a_token_outlives_the_client(turns: int) -> None:
 
 
 def test_a_token_is_fetched_again_a_minute_before_it_ends() -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         outcomes = [await github.send(get())]
         for step in (59 * MINUTE - 1, 1, 1):
             clock.now += step
@@ -170,7 +170,7 @@ def test_a_token_is_fetched_again_a_minute_before_it_ends() -> None:
 def test_an_odd_end_is_believed_for_a_minute_at_least_and_an_hour_at_most(
     expires_at: object,
 ) -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         outcomes = []
         for step in (0, MINUTE - 1, 59 * MINUTE):
             clock.now += step
@@ -182,7 +182,7 @@ def test_an_odd_end_is_believed_for_a_minute_at_least_and_an_hour_at_most(
 
 
 def test_a_token_may_be_of_any_length() -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(get())]
 
     long = "ghs_12_" + "aZ.-_9" * 400
@@ -204,7 +204,7 @@ def refusing(*good: str) -> Script:
 
 
 def test_a_refused_token_is_replaced_and_the_write_is_sent_once_more() -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(comment()), await github.send(comment())]
 
     outcomes, server = scene(refusing("two"), play)
@@ -213,7 +213,7 @@ def test_a_refused_token_is_replaced_and_the_write_is_sent_once_more() -> None:
 
 
 def test_a_second_refusal_is_the_answer() -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(comment())]
 
     [outcome], server = scene(refusing(), play)
@@ -223,7 +223,7 @@ def test_a_second_refusal_is_the_answer() -> None:
 
 
 def test_many_refusals_of_one_token_fetch_one_new_token() -> None:
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return list(await asyncio.gather(*(github.send(get(f"/x/{n}")) for n in range(20))))
 
     outcomes, server = scene(refusing("two"), play)
@@ -236,7 +236,7 @@ def test_without_a_token_nothing_is_sent(status: int) -> None:
     async def script(asked: Asked) -> Say:
         return Say(status, {"message": "no"})
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(comment())]
 
     [outcome], server = scene(script, play)
@@ -251,7 +251,7 @@ def test_an_installation_that_gives_no_token_is_told_from_an_outage(status: int)
     async def script(asked: Asked) -> Say:
         return Say(status, {"message": "This installation has been suspended"})
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(comment())]
 
     [outcome], server = scene(script, play)
@@ -266,7 +266,7 @@ def test_a_token_that_was_good_is_none_once_its_installation_is_suspended() -> N
     async def script(asked: Asked) -> Say:
         return token(f"t{len(answers)}") if is_mint(asked) else answers.pop(0)
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(comment()) for _ in range(3)]
 
     (_, refused, again), server = scene(script, play)
@@ -287,7 +287,7 @@ def test_a_token_that_is_older_than_a_repository_is_replaced(older: int, used: l
             return Say(403, {"message": "Resource not accessible by integration"})
         return Say(200, {})
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         await github.send(get("/early"))
         clock.now += older
         return [await github.send(get("/late"))]
@@ -301,7 +301,7 @@ def test_a_token_that_is_none_is_not_used(body: object) -> None:
     async def script(asked: Asked) -> Say:
         return Say(201, body)
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(comment())]
 
     [outcome], server = scene(script, play)
@@ -314,7 +314,7 @@ def test_a_limit_on_tokens_is_githubs_answer() -> None:
     async def script(asked: Asked) -> Say:
         return Say(429, {"message": "slow"}, {"retry-after": "30"})
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(comment())]
 
     [outcome], _ = scene(script, play)
@@ -330,7 +330,7 @@ def test_a_clock_that_is_wrong_is_set_by_githubs_date() -> None:
             return Say(401, {"message": "exp"}, {"date": "Thu, 28 May 2026 22:26:40 GMT"})
         return Say(200, {"slug": "ecos"})
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(Call(None, "GET", "/app")) for _ in range(2)]
 
     outcomes, server = scene(script, play)
@@ -344,7 +344,7 @@ def test_a_date_that_did_not_help_is_not_believed() -> None:
     async def script(asked: Asked) -> Say:
         return said.pop() if said else Say(200, {})
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(Call(None, "GET", "/app")) for _ in range(2)]
 
     _, server = scene(script, play)
@@ -356,7 +356,7 @@ def test_a_wrong_key_is_not_tried_again() -> None:
     async def script(asked: Asked) -> Say:
         return Say(401, {"message": "bad"}, {"date": "Thu, 28 May 2026 20:26:40 GMT"})
 
-    async def play(github: GithubkitClient, clock: Clock) -> list[Outcome]:
+    async def play(github: HttpGitHub, clock: Clock) -> list[Outcome]:
         return [await github.send(Call(None, "GET", "/app"))]
 
     [outcome], server = scene(script, play)

@@ -9,7 +9,7 @@ import pytest
 from immutables import Map
 
 from bot.github.app_auth import AppAuth, load_key
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.limits import is_limit, named_wait
 from bot.github.port import NOT_MODIFIED, Answer, Call, NoAnswer, Outcome
 from bot.github.reader import (
@@ -66,7 +66,7 @@ PLAN = IssueRef(WAZAA, 29)
 
 
 def in_the_sandbox(
-    play: Callable[[GithubkitClient, World], Awaitable[None]], fault: Fault | None = None
+    play: Callable[[HttpGitHub, World], Awaitable[None]], fault: Fault | None = None
 ) -> World:
     """Play with the bot's clock standing at the story's start; a fault meets the first comment."""
     data = os.environ.get("ECOS_CONFORMANCE_DATA")
@@ -78,7 +78,7 @@ def in_the_sandbox(
         auth = AppAuth(str(APP_ID), load_key(private_key()), Clock(START))
         async with (
             shell.running(world, None, None, Clock(START)) as box,
-            GithubkitClient(box.api_url, auth, timeout=DAY / 1000) as github,
+            HttpGitHub(box.api_url, auth, timeout=DAY / 1000) as github,
         ):
             box.silence = 0.0
             await play(github, world)
@@ -87,7 +87,7 @@ def in_the_sandbox(
     return world
 
 
-async def home(github: GithubkitClient) -> InstallationId:
+async def home(github: HttpGitHub) -> InstallationId:
     [found] = read_installations(await github.send(installations_call()))
     return found.id
 
@@ -103,7 +103,7 @@ def created(world: World) -> int:
 
 
 def test_the_app_learns_who_and_where_it_is() -> None:
-    async def play(github: GithubkitClient, world: World) -> None:
+    async def play(github: HttpGitHub, world: World) -> None:
         app = read_app(await github.send(app_call()))
         assert (app.id, app.slug) == (APP_ID, "ecos")
         here = await home(github)
@@ -124,7 +124,7 @@ def test_the_app_learns_who_and_where_it_is() -> None:
 
 
 def test_pages_are_followed_to_the_last() -> None:
-    async def play(github: GithubkitClient, world: World) -> None:
+    async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         call: Call | None = Call(here, "GET", "/installation/repositories", (("per_page", "1"),))
         names = []
@@ -138,7 +138,7 @@ def test_pages_are_followed_to_the_last() -> None:
 
 
 def test_items_and_repositories_are_read() -> None:
-    async def play(github: GithubkitClient, world: World) -> None:
+    async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         issue = read_item(await github.send(item_call(here, PLAN)))
         assert issue is not None
@@ -170,7 +170,7 @@ def test_items_and_repositories_are_read() -> None:
     ],
 )
 def test_roles_are_read(login: str, expected: Permission) -> None:
-    async def play(github: GithubkitClient, world: World) -> None:
+    async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         user = read_user(await github.send(Call(here, "GET", f"/users/{login}")))
         outcome = await github.send(permission_call(here, WAZAA, login))
@@ -181,7 +181,7 @@ def test_roles_are_read(login: str, expected: Permission) -> None:
 
 
 def test_an_unchanged_item_costs_no_second_answer() -> None:
-    async def play(github: GithubkitClient, world: World) -> None:
+    async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         first = await github.send(item_call(here, PLAN))
         again = await github.send(item_call(here, PLAN))
@@ -197,7 +197,7 @@ def test_an_unchanged_item_costs_no_second_answer() -> None:
 
 
 def test_a_token_that_github_knows_no_more_is_replaced() -> None:
-    async def play(github: GithubkitClient, world: World) -> None:
+    async def play(github: HttpGitHub, world: World) -> None:
         here = await home(github)
         assert read_item(await github.send(item_call(here, PLAN)))
         world.store = replace(world.store, tokens=Map())
@@ -211,7 +211,7 @@ def test_a_token_that_github_knows_no_more_is_replaced() -> None:
 def silence(fault: Fault) -> tuple[Outcome, World]:
     heard: list[Outcome] = []
 
-    async def play(github: GithubkitClient, world: World) -> None:
+    async def play(github: HttpGitHub, world: World) -> None:
         heard.append(await github.send(comment(await home(github))))
 
     world = in_the_sandbox(play, fault)

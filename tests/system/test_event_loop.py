@@ -6,7 +6,7 @@ import struct
 from select import select
 
 from bot.github.app_auth import Token
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.port import Call, NoAnswer, Outcome
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.system.event_loop import new_event_loop
@@ -15,7 +15,7 @@ from bot.vocabulary import Instant
 TURNS = 40
 
 
-async def reset_after(turns: int, client: GithubkitClient, server: socket.socket) -> Outcome:
+async def reset_after(turns: int, client: HttpGitHub, server: socket.socket) -> Outcome:
     """Reset the connection of a call so many turns after it was accepted."""
     calling = asyncio.create_task(client.send(Call(None, "GET", "/app")))
     while not select([server], [], [], 0)[0]:
@@ -32,7 +32,7 @@ async def reset_after(turns: int, client: GithubkitClient, server: socket.socket
 def test_a_reset_in_any_turn_is_no_answer() -> None:
     async def calls(server: socket.socket) -> list[Outcome]:
         url, token = f"http://127.0.0.1:{server.getsockname()[1]}", Token("t", Instant(2**60))
-        async with GithubkitClient(url, token, timeout=CLIENT_TIMEOUT) as client:
+        async with HttpGitHub(url, token, timeout=CLIENT_TIMEOUT) as client:
             return [await reset_after(n, client, server) for n in range(TURNS)]
 
     with (

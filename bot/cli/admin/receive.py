@@ -24,7 +24,7 @@ from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import AppAuth, load_key
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.orchestrator.inputs.admission import admitted
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.sentences import Sentences
@@ -161,7 +161,7 @@ def _asking(settings: Settings) -> Iterator[Ask]:
     auth = AppAuth(
         str(settings.app_id), load_key(settings.private_key, settings.key_variable), wall_clock
     )
-    with asking(GithubkitClient(settings.github_api_url, auth)) as ask:
+    with asking(HttpGitHub(settings.github_api_url, auth)) as ask:
         yield ask
 
 

@@ -22,7 +22,7 @@ from bot.config.variables import texts_of
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import given_token
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.messaging.jobs import crews, pages
 from bot.messaging.jobs.worker import SLOTS, Assignment, GoOn, Report, Reported, Worker, pause
 from bot.messaging.jsonrpc import Nothing
@@ -100,5 +100,5 @@ async def _queues(client: Client, tell: Callable[[str], None]) -> list[str]:
             await pause(outage, tell)
 
 
-def _github(api: str, token: str) -> GithubkitClient:
-    return GithubkitClient(api, given_token(token, "the job's token"))
+def _github(api: str, token: str) -> HttpGitHub:
+    return HttpGitHub(api, given_token(token, "the job's token"))

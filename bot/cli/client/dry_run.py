@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import TypeVar
 
 from bot.errors import BrokenInvariant
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.port import Answer, Call, Outcome
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.decide.gather import GatherDependencies, gather
@@ -50,7 +50,7 @@ class OfflineGitHub:
 
 
 @contextmanager
-def asking(client: GithubkitClient) -> Iterator[Ask]:
+def asking(client: HttpGitHub) -> Iterator[Ask]:
     """Asks the real GitHub, one call at a time."""
     with asyncio.Runner() as runner:
 

@@ -17,7 +17,7 @@ from bot.config.settings import Settings, read_settings
 from bot.config.user_token import refuse_redirect, token_for
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import Token, given_token
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.limits import is_limit
 from bot.github.own.attribution import Attribution
 from bot.github.own.port import attributed
@@ -75,7 +75,7 @@ def check_command(
     settings = _settings(environment)
     token = _token(settings, environment)
     ref = _meant(pull, settings) if pull else pull_of(environment)
-    with asking(GithubkitClient(settings.github_api_url, token)) as ask:
+    with asking(HttpGitHub(settings.github_api_url, token)) as ask:
         runs, notes = _checked(ref, level, settings, _retrying(_attributing(ask)))
     if github or environment.get("GITHUB_ACTIONS") == "true":
         _tell_workflow(runs, notes, environment)

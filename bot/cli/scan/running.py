@@ -24,7 +24,7 @@ from bot.config.user_token import token_for
 from bot.config.variables import data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.github.app_auth import ANONYMOUS, Token
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.own.attribution import Attribution
 from bot.github.own.port import Attributed
 from bot.orchestrator.say.log_text import when
@@ -91,7 +91,7 @@ class Reader:
     @asynccontextmanager
     async def _github(self) -> AsyncIterator[ReadOnly]:
         api = self.settings.github_api_url
-        async with GithubkitClient(api, self.token, timeout=TIMEOUT) as client:
+        async with HttpGitHub(api, self.token, timeout=TIMEOUT) as client:
             yield ReadOnly(Attributed(client, Attribution()), api, self.source)
 
     async def _scan(

@@ -19,7 +19,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
 from bot.dashboard.service import cookie_key
 from bot.github.app_auth import REREAD
-from bot.github.client import GithubkitClient
+from bot.github.client import HttpGitHub
 from bot.github.port import Answer, Call, NoAnswer
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.lab.sandbox import acts, wire
@@ -124,7 +124,7 @@ async def test_the_client_picks_up_a_renewed_token_and_it_is_hidden_from_then_on
     monkeypatch.setattr("bot.config.user_token.wall_clock", lambda: wall_clock() + ahead[0])
     async with laptop_in(tmp_path) as laptop:
         auth = user_auth("github.example", {}, hidden.add)
-        async with GithubkitClient(laptop.life.box.api_url, auth, timeout=CLIENT_TIMEOUT) as client:
+        async with HttpGitHub(laptop.life.box.api_url, auth, timeout=CLIENT_TIMEOUT) as client:
             laptop.accept(SECOND)
             refused = await client.send(who)
             laptop.sign_in(SECOND)
