@@ -121,7 +121,8 @@ async def test_agent_is_stopped_when_its_claim_cannot_be_renewed(
     running = asyncio.create_task(attempt.run())
     await machine.lab.until(lambda: attempt.progress.line or running.done())
     machine.offline.set()
-    assert (await asyncio.wait_for(running, 30)).detail == "the claim could not be renewed"
+    await machine.lab.until(running.done)
+    assert running.result().detail == "the claim could not be renewed"
 
 
 async def test_prompt_has_nothing_of_a_repository_that_the_readers_cannot_see(
