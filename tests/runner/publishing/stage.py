@@ -1,0 +1,95 @@
+"""Runs single attempts against the lab, with an agent and a test command that the test itself plays."""
+
+import asyncio
+import sys
+from collections.abc import AsyncIterator, Callable
+from contextlib import aclosing, asynccontextmanager, closing
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from bot.cli.client import remote
+from bot.config.user_token import user_auth
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import ENROLL, NEXT
+from bot.lab.runs.lab import PROFILE, TOKEN, Lab
+from bot.runner.agents.profiles import Profile
+from bot.runner.attempt import Attempt, Result
+from bot.runner.connection import Connection
+from bot.runner.folder import Folder
+from bot.runner.git.workspace import Workspaces
+from bot.runner.github import RunnerGitHub
+from bot.runner.parts import Parts
+from bot.runner.pulls import Pulls
+from bot.vocabulary import Duration
+
+_PUPPET = """
+import _socket, os, sys
+line = _socket.socket()
+line.connect(("127.0.0.1", int(sys.argv[1])))
+line.sendall(os.getcwdb() + b"\\n")
+sys.exit(line.recv(1)[0])
+"""
+
+
+@asynccontextmanager
+async def serve_command(play: Callable[[Path], int]) -> AsyncIterator[tuple[str, ...]]:
+    """Yield a command that calls ``play`` in this process with its folder, and exits with the result."""
+
+    async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        with closing(writer):
+            if folder := (await reader.readline()).decode().strip():
+                writer.write(bytes([play(Path(folder))]))
+
+    def accept(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        tasks.create_task(answer(reader, writer))  # an error in it fails the test
+
+    async with (
+        asyncio.TaskGroup() as tasks,
+        await asyncio.start_server(accept, "127.0.0.1", 0) as server,
+    ):
+        yield sys.executable, "-I", "-S", "-c", _PUPPET, str(server.sockets[0].getsockname()[1])
+
+
+@dataclass
+class Slot:
+    """One slot of ``ecos run``, which takes work only when it is told to."""
+
+    parts: Parts
+    runner: str
+    why_idle: str = ""
+
+    async def run_attempt(self) -> Result | None:
+        """Run the next attempt, if the bot has one."""
+        request = runs.Next(PROFILE, self.runner, limits=runs.Limits(slots=1))
+        answer = await self.parts.bot.insist(NEXT, request)
+        if answer.job is None:
+            self.why_idle = answer.message
+            return None
+        attempt = Attempt(self.parts, 1, answer.job, lambda _: None)
+        result = await attempt.run()
+        await attempt.end(result)
+        return result
+
+
+@asynccontextmanager
+async def open_slot(lab: Lab, profile: Profile) -> AsyncIterator[Slot]:
+    environment = lab.environment()
+    api = lab.stage.box.api_url
+    folder = Folder(lab.folder / "runner")
+    bot = Connection(partial(remote.address, environment), Duration(60_000))
+    auth = user_auth("127.0.0.1", environment)
+    async with aclosing(bot), RunnerGitHub(api, auth) as github:
+        await bot.call(ENROLL, runs.Enroll(PROFILE))
+        pulls = Pulls(github, api, lambda: TOKEN)
+        parts = Parts(
+            profile=profile,
+            bot=bot,
+            folder=folder,
+            pulls=pulls,
+            workspaces=Workspaces(folder.work, pulls, environment),
+            environment=environment,
+            report=lambda _: None,
+        )
+        with folder.named(PROFILE) as runner:
+            yield Slot(parts, runner)
