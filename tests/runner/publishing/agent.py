@@ -48,7 +48,7 @@ class Agent:
                 (self.folder / name).unlink(missing_ok=True)
         if not scene.happens(0.1):
             self._add_file()
-        for step, chance in ((self._edit, 0.8), (self._make_mistake, 0.15), (self._commit, 0.4)):
+        for step, chance in ((self._edit, 0.8), (self._make_mistake, 0.3), (self._commit, 0.4)):
             if scene.happens(chance):
                 step()
         crashes = scene.happens(0.15)
@@ -82,7 +82,7 @@ class Agent:
             file.write(f"{word}\n".encode())
 
     def _make_mistake(self) -> None:
-        name = self.scene.dice.choice([*MISTAKES])
+        name = self.scene.dice.choices([*MISTAKES], weights=[1, 3, 1, 1, 1])[0]
         self._tell(f"writes {name}")
         (self.folder / name).write_bytes(MISTAKES[name].encode())
 

@@ -56,9 +56,12 @@ class People:
                 scene.lab.act(acts.Comment(USER, API, pull.at.number, "/ecos repair\nAdd a file."))
 
     async def start_over(self) -> None:
-        """Close the issue and reopen it. That ends its review, as after a merge into the release branch."""
+        """Close everything, and reopen the issue. That ends its review, as after a merge into the release branch."""
         stage = self.scene.lab.stage
         number = self.scene.lab.issue(self.scene.issue).at.number
+        for pull in self.scene.pulls:
+            if pull.open:
+                self._act(acts.CloseIssue(USER, API, pull.at.number))
         for act in (acts.CloseIssue, acts.ReopenIssue):
             stage.clock.leap(Instant(stage.clock() + 60_000))
             self._act(act(USER, API, number))

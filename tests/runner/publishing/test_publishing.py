@@ -29,7 +29,7 @@ from tests.runner.publishing.scene import FOREIGN_KEY, KEY, Scene
 from tests.runner.publishing.stage import Slot, open_slot, serve_command
 
 FIRST = int(os.environ.get("SEED", "0"))
-QUICK = [(1, 4), (3, 3)]
+QUICK = [(4, 4), (5, 5)]
 """Seeds, each with the number of attempts in which things go wrong."""
 LONG = [pytest.param(seed, 8, marks=pytest.mark.long) for seed in range(FIRST, FIRST + 30)]
 CALM_ATTEMPTS = 4
@@ -78,7 +78,7 @@ class Play:
         scene = self.scene
         self.test_runs = 0
         self.people.interfere(0.35)
-        for nth in range(6):
+        for nth in range(7):
             await scene.lab.stage.rest()
             if result := await slot.run_attempt():
                 break
