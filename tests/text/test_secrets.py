@@ -46,7 +46,7 @@ def test_a_secret_in_a_variable_is_found_and_masked(name: str, value: str, secre
     [
         *(f"A_KEY={value}" for value in ("", "q7Zr4Lw", "true", "password", "localhost", "ollama")),
         *(f"A_KEY={value}" for value in ("not-needed", "sk-no-key-required", "Password123")),
-        *(f"A_KEY={value}" for value in ("12345678", "/home/nora/id", r"C:\Users\nora\id")),
+        *(f"A_KEY={value}" for value in ("12345678", "/Users/nora/id", r"C:\Users\nora\id")),
         "A_AUTH=https://example.org/login",
         "GIT_AUTHOR_NAME=Nora Lambert",
         "GIT_AUTHOR_DATE=2020-02-03",
