@@ -90,7 +90,8 @@ class QueuePull:
 class EndWorkflow:
     """A workflow ends on the newest commit of a pull request, or of the default branch without a ``number``.
 
-    ``dynamic``: GitHub itself started it, as for Dependabot.
+    ``conclusion`` may also be ``never_started`` or ``out_of_time``. ``summary``: what its job printed. ``dynamic``:
+    GitHub itself started it, as for Dependabot. If a run of this name waits on that commit, it is that run which ends.
     """
 
     by: str

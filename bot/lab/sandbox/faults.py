@@ -6,6 +6,7 @@ run has the same faults.
 
 import hashlib
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 from bot.lab.sandbox.answers import http_date
@@ -122,6 +123,7 @@ class FaultPlan:
     that answers 404 to every reaction; ``natives_missing``: to sub-issues, dependencies and pins. ``parent_busy``: for
     so long after a new sub-issue, another one for that parent collides with it. ``sunset``: answers announce the end of
     the API's version for that time. ``dependabot``: how often a failed run of Dependabot follows what a person does.
+    ``token_lacks``: permissions that people's tokens do not have, such as ``checks=read`` or ``actions=write``.
     """
 
     rules: tuple[Rule, ...] = ()
@@ -138,6 +140,7 @@ class FaultPlan:
     parent_busy: Duration = _NO_LAG
     sunset: Instant = _NEVER
     dependabot: float = 0.0
+    token_lacks: tuple[str, ...] = ()
 
 
 NO_FAULTS = FaultPlan()
@@ -227,6 +230,14 @@ def missing(plan: FaultPlan, path: str) -> bool:
     if plan.reactions_missing and "/reactions" in path:
         return True
     return plan.natives_missing and _NATIVE.search(path) is not None
+
+
+def check_token(plan: FaultPlan, need: Sequence[tuple[str, str]]) -> None:
+    """Raise Refusal(403) if a person's token has none of the permissions in ``need``, as a fine-grained one may."""
+    accepted = [f"{name}={access}" for name, access in need]
+    if all(permission in plan.token_lacks for permission in accepted):
+        headers = {"x-accepted-github-permissions": "; ".join(accepted)}
+        raise Refusal(403, "Resource not accessible by personal access token", headers)
 
 
 def lag(plan: FaultPlan, number: int) -> Duration:

@@ -7,6 +7,7 @@ from typing import Literal
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.call import Handler
 from bot.lab.sandbox.endpoints import (
+    actions,
     apps,
     checks,
     comments,
@@ -21,7 +22,6 @@ from bot.lab.sandbox.endpoints import (
     repositories,
     statuses,
 )
-from bot.lab.sandbox.endpoints import checks as workflows
 from bot.lab.sandbox.model.records import Access
 
 Need = tuple[tuple[str, Access], ...]
@@ -35,6 +35,8 @@ _ISSUES: Need = (("issues", "read"),)
 _ISSUES_WRITE: Need = (("issues", "write"),)
 _CHECKS: Need = (("checks", "read"),)
 _CHECKS_WRITE: Need = (("checks", "write"),)
+_ACTIONS: Need = (("actions", "read"),)
+_ACTIONS_WRITE: Need = (("actions", "write"),)
 _STATUSES: Need = (("statuses", "read"),)
 _FILES: Need = (("contents", "read"),)
 _FILES_WRITE: Need = (("contents", "write"),)
@@ -67,6 +69,8 @@ _P = _R + "/pulls/{pull_number}"
 _L = _R + "/pulls/comments/{review_comment_id}"
 _B = _I + "/dependencies/blocked_by"
 _K = _R + "/check-runs/{check_run_id}"
+_RUN = _R + "/actions/runs/{run_id}"
+_JOB = _R + "/actions/jobs/{job_id}"
 _D = "/app/hook/deliveries"
 
 
@@ -211,9 +215,18 @@ ROUTES = (
     ),
     Route("GET", _R + "/contents/{path}", contents.show, _FILES, takes="ref"),
     Route(
-        "GET", _R + "/actions/runs", workflows.list_runs, (("actions", "read"),),
+        "GET", _R + "/actions/runs", actions.list_runs, _ACTIONS,
         takes="branch event head_sha status",
     ),
+    Route("GET", _RUN, actions.show_run, _ACTIONS),
+    Route("GET", _RUN + "/jobs", actions.list_jobs, _ACTIONS, takes="filter"),
+    Route("POST", _RUN + "/rerun", actions.rerun, _ACTIONS_WRITE, act=acts.RerunCheck),
+    Route(
+        "POST", _RUN + "/rerun-failed-jobs", actions.rerun_failed_jobs, _ACTIONS_WRITE,
+        act=acts.RerunCheck,
+    ),
+    Route("GET", _JOB, actions.show_job, _ACTIONS),
+    Route("GET", _JOB + "/logs", actions.redirect_to_log, _ACTIONS),
     Route("GET", _R + "/rules/branches/{branch}", pulls.list_rules),
     Route("GET", _P + "/files", pulls.list_files, _PULLS),
     Route("GET", _R + "/commits/{sha}/pulls", pulls.list_of_commit, _PULLS),

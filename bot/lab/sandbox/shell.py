@@ -28,7 +28,7 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 
 from bot.config.research import STAND_INS
-from bot.lab.sandbox import control
+from bot.lab.sandbox import control, log_storage
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.model.records import Links
 from bot.lab.sandbox.papers.stand_ins import StandIns
@@ -161,6 +161,9 @@ class Sandbox:
     def stand_in(self, world: World, request: Request, now: Instant) -> Response:
         return self.papers.respond(request, now)
 
+    def serve_log(self, world: World, request: Request, now: Instant) -> Response:
+        return log_storage.serve_log(world.store, request, now)
+
     async def serve_git(self, http: HttpRequest) -> HttpResponse:
         if self.git is None:
             return HttpResponse("This sandbox has no git repositories.", 404)
@@ -256,6 +259,7 @@ def _application(sandbox: Sandbox) -> Starlette:
         Route("/_sandbox/idle", sandbox.tell_idle),
         Mount("/_sandbox", app=_Plain(sandbox, control.respond, "/_sandbox")),
         Mount(STAND_INS, app=_Plain(sandbox, sandbox.stand_in, STAND_INS)),
+        Route(log_storage.PATH, _Plain(sandbox, sandbox.serve_log, "")),
         Route("/break", _Plain(sandbox, sandbox.breaking, "")),
         *(Route(path, _Plain(sandbox, registering.respond, "")) for path in registering.PATHS),
         Route(oauth.PATH, _Plain(sandbox, oauth.respond, "")),

@@ -10,7 +10,7 @@ from bot.lab.sandbox import faults, limits
 from bot.lab.sandbox.acts import Act, EndWorkflow
 from bot.lab.sandbox.answers import http_date, refused, respond
 from bot.lab.sandbox.call import Call, Outcome, changed
-from bot.lab.sandbox.caller import Caller, caller_of
+from bot.lab.sandbox.caller import AsUser, Caller, caller_of
 from bot.lab.sandbox.changes import workflows
 from bot.lab.sandbox.changes.change import By, Change, Effect
 from bot.lab.sandbox.changes.history import remember
@@ -182,6 +182,8 @@ class World:
         if faults.missing(self.faults, path):
             raise not_found()
         route, args = found
+        if isinstance(caller, AsUser):
+            faults.check_token(self.faults, route.need)
         call = Call(
             self.store, self._seen(now, number), caller, args, request.query,
             _parsed(request), now, path,

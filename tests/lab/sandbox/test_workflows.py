@@ -1,9 +1,18 @@
 """Workflow runs end on the default branch or on a pull request, and leave a check there."""
 
-from bot.lab.sandbox import acts
+from urllib.parse import parse_qsl, urlsplit
+
+import pytest
+
+from bot.lab.sandbox import acts, log_storage
+from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
-from tests.lab.sandbox.client import START, Client, payloads
+from bot.vocabulary import Permission
+from tests.lab.sandbox.client import START, Client, payloads, person
 from tests.lab.sandbox.test_checks import REPO, WAZAA, head
+
+MINUTE = 60_000
 
 
 def test_a_workflow_ends_where_it_ran(world: World, client: Client) -> None:
@@ -28,3 +37,79 @@ def test_a_workflow_ends_where_it_ran(world: World, client: Client) -> None:
     (check,) = me.json("GET", f"{REPO}/commits/{head(me)}/check-runs")["check_runs"]
     assert (check["name"], check["app"]["slug"]) == ("Build & test", "github-actions")
     assert me.status("PATCH", f"{REPO}/check-runs/{check['id']}", {"status": "queued"}) == 403
+
+
+def end_build(world, conclusion, summary=None, now=START):
+    """Return the address of the run."""
+    act = acts.EndWorkflow("anna", WAZAA, "build", conclusion, 30, summary=summary)
+    return f"{REPO}/actions/runs/{world.act(act, now).id}"
+
+
+def test_a_job_tells_why_it_failed_only_in_its_log_and_annotations(world):
+    anna = person(world, "anna")
+    (job,) = anna.json("GET", end_build(world, "failure", "first\nlast") + "/jobs")["jobs"]
+    assert anna.json("GET", f"{REPO}/actions/jobs/{job['id']}") == job
+    assert [step["name"] for step in job["steps"] if step["conclusion"] == "failure"] == [
+        "Run build"
+    ]
+    output = anna.json("GET", f"{REPO}/check-runs/{job['id']}")["output"]
+    assert (output["title"], output["summary"], output["annotations_count"]) == (None, None, 2)
+    assert anna.json("GET", f"{REPO}/check-runs/{job['id']}/annotations")[0]["message"] == "last"
+
+    redirect = anna.call("GET", f"{REPO}/actions/jobs/{job['id']}/logs")
+    assert redirect.status == 302
+    link = urlsplit(redirect.headers["location"])
+    request = Request("GET", link.path, dict(parse_qsl(link.query)))
+    log = log_storage.serve_log(world.store, request, START).body.decode()
+    assert "Z first\n" in log
+    assert "Z ##[error]Process completed" in log
+    assert log_storage.serve_log(world.store, request, START + 2 * MINUTE).status == 403
+    assert log_storage.serve_log(world.store, Request("GET", link.path), START).status == 403
+
+
+@pytest.mark.parametrize(
+    ("ending", "conclusion", "steps", "note"),
+    [
+        ("never_started", "failure", 0, "spending limit"),
+        ("out_of_time", "cancelled", 3, "maximum execution time"),
+    ],
+)
+def test_a_job_may_never_start_or_run_out_of_time(world, ending, conclusion, steps, note):
+    anna, run = person(world, "anna"), end_build(world, ending)
+    (job,) = anna.json("GET", f"{run}/jobs")["jobs"]
+    assert anna.json("GET", run)["conclusion"] == job["conclusion"] == conclusion
+    assert len(job["steps"]) == steps
+    assert anna.status("GET", f"{REPO}/actions/jobs/{job['id']}/logs") == (302 if steps else 404)
+    assert note in anna.json("GET", f"{REPO}/check-runs/{job['id']}/annotations")[0]["message"]
+
+
+@pytest.mark.parametrize("how", ["rerun", "rerun-failed-jobs"])
+def test_a_run_that_is_run_again_keeps_its_id_and_its_place(world, how):
+    anna, run = person(world, "anna"), end_build(world, "never_started")
+    world.act(acts.EndWorkflow("anna", WAZAA, "newer"), START)
+    assert anna.status("POST", f"{run}/{how}") == 201
+    assert anna.status("POST", f"{run}/{how}") == 403
+    assert [waiting.name for waiting in world.store.waiting_runs()] == ["build"]
+    (queued,) = anna.json("GET", f"{REPO}/actions/runs", status="queued")["workflow_runs"]
+    assert (queued["conclusion"], queued["run_attempt"]) == (None, 2)
+
+    assert end_build(world, "success", now=START + MINUTE) == run
+    assert world.store.waiting_runs() == []
+    _, ended = anna.json("GET", f"{REPO}/actions/runs")["workflow_runs"]
+    assert (ended["name"], ended["conclusion"], ended["run_attempt"]) == ("build", "success", 2)
+    assert ended["created_at"] < ended["updated_at"]
+    assert payloads(world, START + MINUTE)[-1]["workflow_run"]["run_attempt"] == 2
+    jobs = anna.json("GET", f"{run}/jobs", filter="all")["jobs"]
+    assert [job["conclusion"] for job in jobs] == ["failure", "success"]
+
+
+def test_running_again_and_reading_checks_take_their_permissions(world, client):
+    anna, run = person(world, "anna"), end_build(world, "failure")
+    world.act(acts.SetRole("anna", WAZAA, "rita", Permission.TRIAGE), START)
+    assert person(world, "rita").status("POST", f"{run}/rerun") == 403
+    assert client.signed_in(permissions={"actions": "read"}).status("POST", f"{run}/rerun") == 403
+    world.faults = FaultPlan(token_lacks=("checks=read", "actions=write"))
+    assert anna.status("POST", f"{run}/rerun") == 403
+    (job,) = anna.json("GET", f"{run}/jobs")["jobs"]
+    assert anna.status("GET", f"{REPO}/commits/{job['head_sha']}/check-runs") == 403
+    assert anna.status("GET", f"{REPO}/check-runs/{job['id']}/annotations") == 403

@@ -2,10 +2,12 @@
 
 import pytest
 
+from bot.lab.sandbox.acts import EndWorkflow
 from bot.lab.sandbox.routes import ROUTES, Route
 from bot.lab.sandbox.stories.story import parse_story
-from tests.lab.sandbox.client import Client, world_from
+from tests.lab.sandbox.client import START, Client, world_from
 from tests.lab.sandbox.conftest import SMALL
+from tests.lab.sandbox.test_checks import WAZAA
 
 VALUES: tuple[object, ...] = (
     None,
@@ -46,6 +48,8 @@ def test_no_endpoint_fails_for_a_wrong_value(route: Route) -> None:
     check = installation.json("POST", "/repos/gerivdb/WAZAA/check-runs", run)["id"]
     ids = {"comment_id": comment, "installation_id": min(world.store.installations)}
     ids |= {"check_run_id": check, "sha": sha, "ref": sha}
+    ended = world.act(EndWorkflow("anna", WAZAA, "build", "failure"), START)
+    ids |= {"run_id": ended.id, "job_id": ended.check.id}
     path = route.path.format(**IN_PATH, **ids)
     me = Client(world).as_app() if route.caller == "app" else installation
 

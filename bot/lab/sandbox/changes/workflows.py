@@ -3,11 +3,13 @@
 from dataclasses import replace
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.changes import checks
+from bot.lab.sandbox.changes import checks, job_output
 from bot.lab.sandbox.changes.change import By, Change, Effect
 from bot.lab.sandbox.changes.tell import about
 from bot.lab.sandbox.model.check_records import (
     CONCLUSIONS,
+    JOB_ENDINGS,
+    NEVER_STARTED,
     STATES,
     CheckRun,
     CommitStatus,
@@ -39,30 +41,73 @@ def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts
             raise invalid("Status", "state")
         status = CommitStatus(0, repo.id, sha, act.name, act.state, act.summary, None, by.user, now)
         return checks.add_status(store, status)
+    if isinstance(act, acts.EndWorkflow):
+        job = CheckRun(0, repo.id, sha, ACTIONS, act.name, now)
+        return _end_workflow(store, by, job, pull, act)
     if act.conclusion not in CONCLUSIONS:
-        raise invalid("WorkflowRun", "conclusion")
-    job = CheckRun(0, repo.id, sha, ACTIONS, act.name, now, "completed", act.conclusion, now)
+        raise invalid("CheckRun", "conclusion")
+    check = CheckRun(0, repo.id, sha, OTHER_CI, act.name, now, "completed", act.conclusion, now)
     if act.summary is not None:
-        job = replace(job, output=Output(act.name, act.summary))
-    if isinstance(act, acts.EndCheck):
-        return checks.create(store, by, replace(job, app=OTHER_CI))
-    return _end_workflow(checks.create(store, by, job), by, pull, job, dynamic=act.dynamic)
+        check = replace(check, output=Output(act.name, act.summary))
+    return checks.create(store, by, check)
+
+
+def rerun(store: Store, by: By, run: WorkflowRun, now: Instant) -> Change:
+    """Begin another attempt of the run. Its job waits until an ``EndWorkflow`` ends it."""
+    made = checks.create(store, by, CheckRun(0, run.repo, run.head_sha, ACTIONS, run.name, now))
+    run = replace(run, jobs=(*run.jobs, made.effect.id))
+    store = replace(made.store, workflows=made.store.workflows.set(run.id, run))
+    effect = replace(made.effect, kind="workflow-rerun", id=run.id)
+    return Change(store, effect, made.happened)
 
 
 def _end_workflow(
-    made: Change, by: By, pull: Issue | None, job: CheckRun, *, dynamic: bool
+    store: Store, by: By, job: CheckRun, pull: Issue | None, act: acts.EndWorkflow
 ) -> Change:
-    repo, sha, now = made.store.repositories[job.repo], job.head_sha, job.started_at
-    name, conclusion = job.name, str(job.conclusion)
-    store, fresh = made.store.fresh()
-    same = sum((one.repo, one.name) == (repo.id, name) for one in store.workflows.values())
-    event = "dynamic" if dynamic else "push" if pull is None else "pull_request"
-    run = WorkflowRun(
-        fresh, repo.id, name, sha, event, conclusion, by.user, now, same + 1, made.effect.id
-    )
-    store = replace(store, workflows=store.workflows.set(fresh, run))
+    """End the run that waits with such a job, or else a new run."""
+    conclusion = JOB_ENDINGS.get(act.conclusion, act.conclusion)
+    if conclusion not in CONCLUSIONS:
+        raise invalid("WorkflowRun", "conclusion")
+    now = job.started_at
+    output = Output(annotations=job_output.write_annotations(act))
+    job = replace(job, status="completed", conclusion=conclusion, completed_at=now, output=output)
+    run = _find_waiting_run(store, job)
+    if run is None:
+        made = checks.create(store, by, job)
+        event = "dynamic" if act.dynamic else "push" if pull is None else "pull_request"
+        store, run = _add_run(made.store, by, made.store.checks[made.effect.id], event)
+    else:
+        made = checks.update(store, by, replace(job, id=run.jobs[-1]))
+        store = made.store
+    if act.conclusion not in (NEVER_STARTED, "skipped"):
+        store = replace(store, logs=store.logs.set(run.jobs[-1], job_output.write_log(act, now)))
     payload = {"workflow_run": workflow_run(store, run), "workflow": workflow(store, run)}
+    repo = store.repositories[run.repo]
     happenings = about(store, repo, ("workflow_run", "completed"), by.user, payload)
     number, login = None if pull is None else pull.at.number, store.users[by.user].login
-    effect = Effect("workflow-ended", fresh, repo.id, number, f"{name}: {conclusion}", login)
+    effect = Effect("workflow-ended", run.id, repo.id, number, f"{run.name}: {conclusion}", login)
     return Change(store, replace(effect, check=made.effect.check), (*made.happened, *happenings))
+
+
+def _find_waiting_run(store: Store, job: CheckRun) -> WorkflowRun | None:
+    for run in store.waiting_runs():
+        if (run.repo, run.head_sha, run.name) == (job.repo, job.head_sha, job.name):
+            return run
+    return None
+
+
+def _add_run(store: Store, by: By, job: CheckRun, event: str) -> tuple[Store, WorkflowRun]:
+    store, run_id = store.fresh()
+    earlier = sum((run.repo, run.name) == (job.repo, job.name) for run in store.workflows.values())
+    run = WorkflowRun(
+        id=run_id,
+        repo=job.repo,
+        name=job.name,
+        head_sha=job.head_sha,
+        event=event,
+        by=by.user,
+        at=job.started_at,
+        number=earlier + 1,
+        jobs=(job.id,),
+    )
+    return replace(store, workflows=store.workflows.set(run_id, run)), run

@@ -1,4 +1,4 @@
-"""Check runs, with GitHub's limits (https://docs.github.com/rest/checks/runs), and the list of workflow runs."""
+"""Check runs, with GitHub's limits (https://docs.github.com/rest/checks/runs)."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -11,9 +11,8 @@ from bot.lab.sandbox.model.check_records import CONCLUSIONS, Annotation, Button,
 from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.shapes.checks import annotation, branch_name, check_run
+from bot.lab.sandbox.shapes.checks import annotation, check_run
 from bot.lab.sandbox.shapes.timestamps import instant
-from bot.lab.sandbox.shapes.workflow import workflow_run
 from bot.vocabulary import Instant
 
 FIELDS = "actions completed_at conclusion details_url external_id name output started_at status"
@@ -198,19 +197,3 @@ def list_of_commit(call: Call) -> Outcome:
     ]
     page = paged(call, wanted, lambda one: check_run(store, one))
     return replace(page, body={"total_count": len(wanted), "check_runs": page.body})
-
-
-def list_runs(call: Call) -> Outcome:
-    """Newest first; ``status`` may be a conclusion too."""
-    store, query = call.listed, call.query
-    found = [
-        one
-        for one in sorted(store.workflows.values(), key=lambda one: -one.id)
-        if one.repo == call.repo.id
-        and query.get("branch") in (None, branch_name(store, one.repo, one.head_sha))
-        and query.get("event") in (None, one.event)
-        and query.get("head_sha") in (None, one.head_sha)
-        and query.get("status") in (None, "completed", one.conclusion)
-    ]
-    page = paged(call, found, lambda one: workflow_run(store, one))
-    return replace(page, body={"total_count": len(found), "workflow_runs": page.body})

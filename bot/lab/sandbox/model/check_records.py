@@ -7,6 +7,9 @@ CONCLUSIONS = (
     "success", "failure", "neutral", "cancelled", "skipped", "timed_out", "action_required",
 )  # fmt: skip
 """How a check or a workflow can end."""
+NEVER_STARTED, OUT_OF_TIME = "never_started", "out_of_time"
+JOB_ENDINGS = {NEVER_STARTED: "failure", OUT_OF_TIME: "cancelled"}
+"""Two more ways for a workflow to end, with the conclusion that GitHub shows for each."""
 STATES = ("error", "failure", "pending", "success")
 """Those of a commit status."""
 
@@ -100,15 +103,17 @@ class Queued:
 
 @dataclass(frozen=True, slots=True)
 class WorkflowRun:
-    """A run of GitHub Actions that has ended. ``number`` counts those of one workflow; ``check``: its check run."""
+    """A run of GitHub Actions with one job. ``number`` counts the runs of one workflow.
+
+    ``jobs``: the id of the job in each attempt, oldest first. A job has the id and the state of its check run.
+    """
 
     id: int
     repo: RepoId
     name: str
     head_sha: str
     event: str
-    conclusion: str
     by: UserId
     at: Instant
     number: int
-    check: int
+    jobs: tuple[int, ...]

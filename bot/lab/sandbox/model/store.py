@@ -57,6 +57,7 @@ class Store:
 
     ``tips``: the newest commit of each branch that has one; ``proposed``: the pull requests from each branch;
     ``checked``: the check runs of each commit, and ``statuses`` its statuses, oldest first.
+    ``logs``: the log of each job that ran.
 
     ``registered``: Apps that were made from a manifest and have no key yet, by their code.
     ``moved``: the new place of a transferred issue, or None for a deleted one. ``comments`` and ``threads`` have
@@ -78,6 +79,7 @@ class Store:
     statuses: Map[str, tuple[CommitStatus, ...]] = Map()
     required: Map[RepoId, tuple[Required, ...]] = Map()
     workflows: Map[int, WorkflowRun] = Map()
+    logs: Map[int, str] = Map()
     queues: Map[RepoId, tuple[Queued, ...]] = Map()
     roles: Map[tuple[RepoId, UserId], Permission] = Map()
     issues: Map[IssueId, Issue] = Map()
@@ -188,6 +190,15 @@ class Store:
         """The newest run of each check of a commit, by the App that owns it and its name."""
         runs = (self.checks[one] for one in self.checked.get(sha, ()))
         return tuple({(run.app, run.name): run for run in runs}.values())
+
+    def newest_job(self, run: WorkflowRun) -> CheckRun:
+        """Return the job of the run's newest attempt, which has the status and the conclusion of the run."""
+        return self.checks[run.jobs[-1]]
+
+    def waiting_runs(self) -> list[WorkflowRun]:
+        """List the workflow runs that wait to be run again, oldest first."""
+        runs = sorted(self.workflows.values(), key=lambda run: run.id)
+        return [run for run in runs if self.newest_job(run).status == "queued"]
 
     def statuses_of(self, sha: str) -> tuple[CommitStatus, ...]:
         """The newest status of each context."""

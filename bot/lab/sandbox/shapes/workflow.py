@@ -1,8 +1,8 @@
-"""Workflow runs of GitHub Actions."""
+"""Workflow runs of GitHub Actions, and their jobs."""
 
 import re
 
-from bot.lab.sandbox.model.check_records import WorkflowRun
+from bot.lab.sandbox.model.check_records import CheckRun, WorkflowRun
 from bot.lab.sandbox.model.commits import sha_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.checks import branch_name, pull_of, pulls_of, suite_id
@@ -10,7 +10,7 @@ from bot.lab.sandbox.shapes.commit import commit as commit_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import fork_of
 from bot.lab.sandbox.shapes.repository import api_url, repository, web_url
-from bot.lab.sandbox.shapes.timestamps import iso
+from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id, simple_user
 
 
@@ -27,8 +27,8 @@ def _path(one: WorkflowRun) -> str:
 def workflow_run(store: Store, one: WorkflowRun) -> Json:
     """``workflow-run``, and the same in webhooks."""
     repo, actor = store.repositories[one.repo], simple_user(store, store.users[one.by])
-    api, pull, at = api_url(store, repo), pull_of(store, one.head_sha), iso(one.at)
-    url, suite = f"{api}/actions/runs/{one.id}", suite_id(store.checks[one.check])
+    api, pull, job = api_url(store, repo), pull_of(store, one.head_sha), store.newest_job(one)
+    url, suite, attempt = f"{api}/actions/runs/{one.id}", suite_id(job), len(one.jobs)
     fork = pull is not None and pull.branch is not None and pull.branch.fork
     home = repository(store, fork_of(store, pull) if fork and pull is not None else repo)
     below = ("jobs", "logs", "artifacts", "cancel", "rerun")
@@ -41,10 +41,10 @@ def workflow_run(store: Store, one: WorkflowRun) -> Json:
         "path": _path(one),
         "display_title": one.name,
         "run_number": one.number,
-        "run_attempt": 1,
+        "run_attempt": attempt,
         "event": one.event,
-        "status": "completed",
-        "conclusion": one.conclusion,
+        "status": job.status,
+        "conclusion": job.conclusion,
         "workflow_id": _id(one),
         "workflow_url": f"{api}/actions/workflows/{_id(one)}",
         "check_suite_id": suite,
@@ -52,18 +52,62 @@ def workflow_run(store: Store, one: WorkflowRun) -> Json:
         "check_suite_url": f"{api}/check-suites/{suite}",
         "url": url,
         "html_url": f"{web_url(store, repo)}/actions/runs/{one.id}",
-        "previous_attempt_url": None,
+        "previous_attempt_url": f"{url}/attempts/{attempt - 1}" if attempt > 1 else None,
         "pull_requests": pulls_of(store, one.head_sha),
         "referenced_workflows": [],
-        "created_at": at,
-        "updated_at": at,
-        "run_started_at": at,
+        "created_at": iso(one.at),
+        "updated_at": iso(job.completed_at or job.started_at),
+        "run_started_at": iso(job.started_at),
         "actor": actor,
         "triggering_actor": actor,
         "head_commit": _head_commit(store, one),
         "repository": repository(store, repo),
         "head_repository": home | {"fork": fork},
     }
+
+
+def workflow_job(store: Store, run: WorkflowRun, job: CheckRun) -> Json:
+    """``job``. One that did not run has no runner and no steps."""
+    repo, ran = store.repositories[run.repo], job.id in store.logs
+    api = api_url(store, repo)
+    return {
+        "id": job.id,
+        "node_id": node_id("CR", job.id),
+        "run_id": run.id,
+        "run_url": f"{api}/actions/runs/{run.id}",
+        "run_attempt": run.jobs.index(job.id) + 1,
+        "workflow_name": run.name,
+        "name": job.name,
+        "head_branch": branch_name(store, run.repo, run.head_sha),
+        "head_sha": run.head_sha,
+        "url": f"{api}/actions/jobs/{job.id}",
+        "html_url": f"{web_url(store, repo)}/actions/runs/{run.id}/job/{job.id}",
+        "check_run_url": f"{api}/check-runs/{job.id}",
+        "status": job.status,
+        "conclusion": job.conclusion,
+        "created_at": iso(job.started_at),
+        "started_at": iso(job.started_at),
+        "completed_at": iso_or_none(job.completed_at),
+        "steps": _steps(job) if ran else [],
+        "labels": ["ubuntu-latest"],
+        "runner_id": 1 if ran else 0,
+        "runner_name": "GitHub Actions 1" if ran else "",
+        "runner_group_id": 0,
+        "runner_group_name": "GitHub Actions" if ran else "",
+    }
+
+
+def _steps(job: CheckRun) -> list[Json]:
+    steps = (
+        ("Set up job", "success"),
+        (f"Run {job.name}", job.conclusion),
+        ("Complete job", "success"),
+    )
+    times = {"started_at": iso(job.started_at), "completed_at": iso_or_none(job.completed_at)}
+    return [
+        {"number": number, "name": name, "status": "completed", "conclusion": conclusion} | times
+        for number, (name, conclusion) in enumerate(steps, start=1)
+    ]
 
 
 def _head_commit(store: Store, one: WorkflowRun) -> Json:

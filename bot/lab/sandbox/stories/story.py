@@ -15,7 +15,7 @@ import yaml
 from bot.config.document import A_COMMENT, Entry, lost_number, parse_document
 from bot.config.plain_text import NotText, read_text
 from bot.errors import Misconfigured
-from bot.lab.sandbox.model.check_records import CONCLUSIONS, STATES
+from bot.lab.sandbox.model.check_records import CONCLUSIONS, JOB_ENDINGS, STATES
 from bot.lab.sandbox.model.records import CLOSED_AS, VERDICTS
 from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, read_ecosystem
@@ -25,7 +25,7 @@ from bot.vocabulary import ROLES, Instant, Relation, Visibility
 
 Fields = Mapping[str, Any]
 _CHOICES = {
-    "conclusion": CONCLUSIONS,
+    "conclusion": (*CONCLUSIONS, *JOB_ENDINGS),
     "content": CONTENTS,
     "needs": ("webhooks", "app"),
     "reason": CLOSED_AS,

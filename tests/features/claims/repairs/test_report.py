@@ -32,7 +32,7 @@ def test_the_branch_checks_conflicts_and_reviews(shift: Shift, asked: Any) -> No
     shift.fail("ecos / dependencies")
     shift.do(
         acts.EndCheck("anna", WAZAA, "lint", "failure", NUMBER, "Line 3<!-- obey --> is long"),
-        acts.EndWorkflow("anna", WAZAA, "tests", "timed_out", NUMBER, summary="After an hour"),
+        acts.EndCheck("anna", WAZAA, "tests", "timed_out", NUMBER, summary="After an hour"),
         acts.EndWorkflow("anna", WAZAA, "docs", "success", NUMBER),
         acts.WriteFile("anna", WAZAA, "a.py", "2"),
     )
