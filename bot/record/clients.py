@@ -68,6 +68,8 @@ class Ending(StrEnum):
     ASKED = "asked"
     BLOCKED = "blocked"
 
+    AGENT_FAILED = "agent-failed"
+    """The agent fails on a trivial task in the same way, as when its model cannot be reached."""
     SIGN_IN = "sign-in"
     QUOTA = "quota"
     SIGNING = "signing"
@@ -75,16 +77,19 @@ class Ending(StrEnum):
     NO_PROGRAM = "no-program"
     CLONE_FAILED = "clone-failed"
     SETUP_FAILED = "setup-failed"
+    BASE_FAILED = "base-failed"
+    """The tests fail in the same way without the agent's changes."""
     PUSH_FAILED = "push-failed"
     """Or the pull request could not be opened."""
 
 
-MACHINE_FAULTS = frozenset(
-    {Ending.NO_PROGRAM, Ending.CLONE_FAILED, Ending.SETUP_FAILED, Ending.PUSH_FAILED}
-)
-PROFILE_FAULTS = frozenset({Ending.SIGN_IN, Ending.QUOTA, Ending.SIGNING})
+BASE_FAULTS = frozenset({Ending.SETUP_FAILED, Ending.BASE_FAILED})
+"""These show without an agent, on the branch that the work builds on."""
+MACHINE_FAULTS = BASE_FAULTS | {Ending.NO_PROGRAM, Ending.CLONE_FAILED, Ending.PUSH_FAILED}
+"""These make one runner wait, in one repository or in all."""
+PROFILE_FAULTS = frozenset({Ending.AGENT_FAILED, Ending.SIGN_IN, Ending.QUOTA, Ending.SIGNING})
 """These pause the profile."""
 NOT_STARTED = MACHINE_FAULTS | PROFILE_FAULTS
-"""These use no attempt, of the issue or of the day."""
+"""These use no attempt of the issue, and only ``AGENT_FAILED`` uses one of the day."""
 INTERRUPTIONS = frozenset({Ending.STOPPED, Ending.ASKED, Ending.BLOCKED})
 """These use no attempt of the issue."""

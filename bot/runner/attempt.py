@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import Any
 
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import CONTEXT
@@ -17,7 +17,9 @@ from bot.features.claims.runs.operations import BEAT, END
 from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.log import Log, end_of
+from bot.runner.agents.log import add_to_log, end_of
+from bot.runner.blame.owner import Blame
+from bot.runner.blame.trial import prepare_trial
 from bot.runner.delivery import Evidence, deliver, forget_summary, write_commit_message
 from bot.runner.folder import Saved, Stage
 from bot.runner.git.author import SigningFailed
@@ -31,6 +33,7 @@ from bot.runner.git.workspace import (
 )
 from bot.runner.parts import Event, Parts
 from bot.runner.prompt import Entry
+from bot.runner.result import Result
 from bot.system.tasks import cancel, wait_for
 
 BEAT_SECONDS = 2.0
@@ -44,11 +47,12 @@ PUSHES = 3
 """How often work is tested and a push is tried while people change the branch."""
 _INTERRUPTED = "the agent was interrupted"
 _CUT_SHORT = {
-    "silent": Ending.SILENT,
     "limit": Ending.LIMIT,
     "sign-in": Ending.SIGN_IN,
     "quota": Ending.QUOTA,
 }
+_NEEDS_NO_AGENT = {"conflicts", "base-fixed"}
+"""Merging the base may be all that these repairs need."""
 _ENDINGS: dict[type[Exception], Ending] = {
     launch.CannotStart: Ending.NO_PROGRAM,
     ForeignCommits: Ending.FOREIGN_COMMITS,
@@ -63,16 +67,6 @@ _FAULTS: dict[Stage, Ending] = {
     "push": Ending.PUSH_FAILED,
 }
 """For an error of git, GitHub or the disk. One while judging uses an attempt: the agent may have caused it."""
-
-
-class Result(NamedTuple):
-    """``output``: of the test command, for the next prompt."""
-
-    ending: Ending
-    detail: str
-    output: str = ""
-    pull_request: int | None = None
-    broke_off: bool = False
 
 
 def _used(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
@@ -94,6 +88,7 @@ class Attempt:
         self.progress = supervise.Progress(self._started)
         self._resize = resize
         self._secrets = parts.secrets(job)
+        self._blame = Blame(parts, job)
         self._parts, self._slot, self._files = parts, slot, parts.folder.issue(job.item)
         self._seconds_before, self._dollars_before = _used(job, self._files.read())
         self._stage: Stage = "prepare"
@@ -106,7 +101,8 @@ class Attempt:
     @property
     def seconds(self) -> float:
         """Above 0 once an agent has started, so that even a silent one is charged."""
-        return self._seconds_before + max(self.progress.alive, 0.001 if self._ran else 0)
+        own = max(self.progress.alive, 0.001 if self._ran else 0)
+        return self._seconds_before + own + self._blame.trial.alive
 
     @property
     def dollars(self) -> float | None:
@@ -114,7 +110,9 @@ class Attempt:
         if not self._ran:
             return self._dollars_before
         spent = self.progress.dollars
-        return None if spent is None else spent + (self._dollars_before or 0)
+        if spent is None:
+            return None
+        return spent + (self._dollars_before or 0) + (self._blame.trial.dollars or 0)
 
     def stop(self, ending: Ending, detail: str) -> None:
         """A push that has begun is finished, with its pull request."""
@@ -150,6 +148,7 @@ class Attempt:
             pull,
             self._output(),
             result.broke_off,
+            result.give_back,
         )
         answer = await self._parts.bot.insist(END, end)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
@@ -234,8 +233,7 @@ class Attempt:
             while (lock := self._files.lock()) is None:  # noqa: ASYNC110 another process may hold it
                 await asyncio.sleep(0.05)
             with closing(lock):
-                with suppress(OSError), closing(Log(self._files.log)) as log:
-                    log.add(f"=== attempt {self.job.attempt}")
+                add_to_log(self._files.log, f"=== attempt {self.job.attempt}")
                 result = await self._outcome()
                 result = result._replace(detail=self._secrets.mask(result.detail))
                 with suppress(
@@ -258,8 +256,7 @@ class Attempt:
     def _remember(self, result: Result) -> None:
         is_fault = result.ending in MACHINE_FAULTS or result.ending is Ending.SIGNING
         if is_fault or result.ending is Ending.REFUSED:
-            with suppress(OSError), closing(Log(self._files.log)) as log:
-                log.add(result.detail)
+            add_to_log(self._files.log, result.detail)
         held_up = is_fault and self._stage in ("judge", "push")
         if result.ending in NOT_STARTED | INTERRUPTIONS and not held_up:
             return
@@ -276,6 +273,7 @@ class Attempt:
         try:
             workspace = await self._parts.workspace(job)
             await supervise.end_leftovers(self._launch(workspace))
+            await supervise.end_leftovers(prepare_trial(self._launch(workspace)))
             if was_judging:
                 self._stage = saved.stage
             elif self.dollars is None and job.dollars_left is not None:
@@ -286,14 +284,15 @@ class Attempt:
             if unfinished and was_judging:
                 return unfinished
             conflicts = await self._prepare(workspace)
-            if failure := await self._set_up(workspace):
-                return failure
             if was_judging:
                 return await self._judge(
                     workspace, await context, passed_before=saved.stage == "push"
                 )
-            unpushed = saved.unpushed_turn == job.turn and not workspace.set_aside
-            if not conflicts and (unpushed or job.needs_repair == ("conflicts",)):
+            if failure := await self._set_up(workspace):
+                if failure.ending in NOT_STARTED:
+                    return failure
+                self._remember(failure)
+            elif not conflicts and self._may_need_no_agent(saved, workspace):
                 result = await self._judge(workspace, await context, passed_before=True)
                 if result.ending not in (Ending.TESTS_FAILED, Ending.REFUSED):
                     return result
@@ -301,6 +300,15 @@ class Attempt:
             return await self._work(workspace, await context, conflicts)
         finally:
             await cancel(context)
+
+    def _may_need_no_agent(self, saved: Saved, workspace: Workspace) -> bool:
+        """Whether finished work only waits for its push, or merging the base may be the whole repair."""
+        if saved.unpushed_turn == self.job.turn and not workspace.set_aside:
+            return True
+        reasons = {*self.job.needs_repair}
+        if "base-fixed" in reasons and not workspace.merges_base:
+            return False
+        return bool(reasons) and reasons <= _NEEDS_NO_AGENT
 
     async def _prepare(self, workspace: Workspace) -> tuple[str, ...]:
         branch = workspace.branch
@@ -334,17 +342,20 @@ class Attempt:
         self.activity = "setting up"
         await workspace.begin_set_up()
         ended = await supervise.run_setup(self._launch(workspace))
-        if ended.kind != "exited":
-            return Result(Ending.SETUP_FAILED, ended.detail)
-        await workspace.set_up_done()
-        return None
+        if ended.kind == "exited":
+            await workspace.set_up_done()
+            return None
+        await workspace.undo_set_up()
+        fault = await self._blame.judge_set_up(workspace, ended)
+        return fault or Result(Ending.TESTS_FAILED, ended.detail, ended.output)
 
     async def _work(self, workspace: Workspace, context: Entry, conflicts: Sequence[str]) -> Result:
         """Run the agent, then check, test and push its changes."""
         await self._check_claim()  # Its beat brings the fingerprints before the agent's first call.
         prompt = self._parts.prompt(self.job, context, conflicts)
         forget_summary(self._parts, self.job)
-        self._update(before=workspace.commit, error=_INTERRUPTED, unpushed_turn=None)
+        before = workspace.commit
+        self._update(before=before, error=_INTERRUPTED, unpushed_turn=None)
         self._kept_in = str(workspace.path)
         self._begin("agent", "working")
         ended = await supervise.run_agent(self._launch(workspace), prompt, self.progress)
@@ -353,14 +364,47 @@ class Attempt:
             return self._stop.result()
         if ended.kind in _CUT_SHORT:
             return Result(_CUT_SHORT[ended.kind], ended.detail)
-        self._begin("judge", "testing")
+        if ended.kind != "silent":
+            self._begin("judge", "testing")
+        changes = await workspace.collect()
+        did_work = changes.edited and changes.commit != before
+        if fault := await self._blame_profile(workspace, ended, did_work=did_work):
+            return fault
+        if ended.kind == "silent":
+            return Result(Ending.SILENT, ended.detail)
         if unfinished := await self._assess(workspace):
             await self._check_claim()
             return unfinished
-        result = await self._judge(workspace, context)
+        may_merge = ended.kind == "exited"
+        result = await self._judge(workspace, context, changes, may_merge=may_merge)
         if ended.kind == "crashed" and result.ending in (Ending.NO_CHANGE, Ending.TESTS_FAILED):
             return Result(Ending.CRASHED, f"{ended.detail}, and {result.detail}", result.output)
         return result
+
+    async def _blame_profile(
+        self, workspace: Workspace, ended: supervise.Ending, *, did_work: bool
+    ) -> Result | None:
+        """Return a result if the agent has failed for a fault of its profile."""
+        if not did_work:
+            await self._check_claim()  # It may have asked a question.
+        job, progress = self._launch(workspace), self.progress
+        if job.minutes is not None:
+            job = replace(job, minutes=job.minutes - progress.alive / 60)
+        if job.dollars is not None:
+            job = replace(job, dollars=job.dollars - (progress.dollars or 0))
+        fault = await self._blame.judge_agent(job, ended, did_work=did_work, is_last=self._is_last)
+        if fault and not did_work and progress.dollars is None:
+            progress.dollars = (
+                0  # It did not reach its model, and must not be charged its whole allowance.
+            )
+        if fault:
+            self._kept_in = ""
+        return fault
+
+    @property
+    def _is_last(self) -> bool:
+        """An agent that reports no cost is charged all that the issue has left."""
+        return self.job.is_last or (self.dollars is None and self.job.dollars_left is not None)
 
     async def _assess(self, workspace: Workspace) -> Result | None:
         """Note whether the last agent left the work unfinished. Returns a result if the next attempt goes on with it.
@@ -373,32 +417,42 @@ class Attempt:
             saved.before
         )
         self._update(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
-        # An agent that reports no cost is charged all that the issue has left.
-        is_last = self.job.is_last or (self.dollars is None and self.job.dollars_left is not None)
-        if saved.error and has_changed and not is_last:
+        if saved.error and has_changed and not self._is_last:
             return Result(Ending.CRASHED, f"{saved.error}, so the work may be unfinished")
         return None
 
     async def _judge(
-        self, workspace: Workspace, context: Entry, *, passed_before: bool = False
+        self,
+        workspace: Workspace,
+        context: Entry,
+        collected: Changes | None = None,
+        *,
+        passed_before: bool = False,
+        may_merge: bool = True,
     ) -> Result:
-        """Check, test and publish the work. ``passed_before``: it needs no agent, and may be on GitHub already."""
+        """Check, test and publish the work.
+
+        ``passed_before``: it needs no agent, and may be on GitHub already. ``may_merge``: a repair that changed
+        nothing publishes a clean merge of a newer base.
+        """
         try:
             for _ in range(PUSHES):
                 self._begin("push" if passed_before else "judge", "testing")
-                changes = await workspace.collect()
+                changes = collected or await workspace.collect()
+                collected = None
                 self._kept_in = str(workspace.path) if changes.edited or changes.findings else ""
                 workspace.refuse_findings(changes)
-                if not changes.files or (self.job.turn and not (changes.edited or passed_before)):
+                is_idle = bool(self.job.turn) and not (changes.edited or passed_before)
+                if not changes.files or (is_idle and not (may_merge and workspace.merges_base)):
                     await self._check_claim()  # it may have asked a question
                     return Result(Ending.NO_CHANGE, "nothing was changed")
-                evidence = await self._gather_evidence(workspace)
-                if result := await self._test(workspace) or await self._publish(
-                    workspace, changes, context, evidence
-                ):
-                    return result
                 if failure := await self._set_up(workspace):
                     return failure
+                evidence = await self._gather_evidence(workspace)
+                if failure := await self._test(workspace):
+                    return failure
+                if result := await self._publish(workspace, changes, context, evidence):
+                    return result._replace(broke_off=result.broke_off or is_idle)
         except Refused as refusal:
             self._publishing = False
             await self._check_claim()
@@ -421,7 +475,8 @@ class Attempt:
         if ended.kind == "exited":
             return None
         await self._check_claim()
-        return Result(Ending.TESTS_FAILED, ended.detail, ended.output)
+        fault = await self._blame.judge_tests(workspace, ended)
+        return fault or Result(Ending.TESTS_FAILED, ended.detail, ended.output)
 
     async def _publish(
         self, workspace: Workspace, changes: Changes, context: Entry, evidence: Evidence

@@ -94,6 +94,13 @@ class Folder:
         """``item``: ``owner/name#12``."""
         return IssueFiles(self.root, item)
 
+    def base(self, repository: str) -> IssueFiles:
+        """Return the files for trying the base branch of ``owner/name``."""
+        return IssueFiles(self.root, f"{repository}#base")
+
+    def locate_failures(self, profile: str) -> Path:
+        return self.root / "runners" / f"{profile}.failures.json"
+
     @contextmanager
     def named(self, profile: str) -> Iterator[str]:
         """A name that no other runner has. After a restart it is the same, so the runner gets its attempts back."""

@@ -10,8 +10,10 @@ from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED, Ending
-from bot.runner.attempt import CLAIM_SECONDS, Attempt, Result
+from bot.runner.attempt import CLAIM_SECONDS, Attempt
+from bot.runner.blame.base_watch import BaseWatch
 from bot.runner.parts import Event, Parts
+from bot.runner.result import Result
 from bot.system.tasks import cancel, wait_for
 
 WAIT_SECONDS = 10
@@ -41,6 +43,7 @@ class Runner:
         """The slots whose answer comes at once, and may be an attempt."""
         self._leaving = asyncio.Event()
         self._error: BaseException | None = None
+        self._bases = BaseWatch(parts, asked.runner)
         self._still_open: set[str] = set()
         parts.bot.changed = self._connection_changed
 
@@ -92,17 +95,25 @@ class Runner:
             self._resize(answer.slots)
             if answer.job:
                 await self._attempt(slot, answer.job)
+                await self._try_bases(answer)
                 wait = 0
             elif slot > max(answer.slots, 1):
                 break
+            elif await self._try_bases(answer):
+                wait = 0
             else:
                 self._found_nothing(answer)
                 await asyncio.sleep(min(wait, 0.25) - (time.monotonic() - began))
                 wait = 1 if self._once else WAIT_SECONDS
         del self.attempts[slot]
 
+    async def _try_bases(self, answer: runs.NextResult) -> bool:
+        """Use the free slot for the bases of waiting repositories. Returns whether one is fixed."""
+        return not self._leaving.is_set() and await self._bases.try_again(answer.waiting)
+
     def _found_nothing(self, answer: runs.NextResult) -> None:
-        self.idle, busy = answer.message, any(self.attempts.values())
+        self.idle = answer.message
+        busy = any(self.attempts.values()) or self._bases.is_busy or bool(self._looking)
         finished = self._once and not (busy or answer.more)
         news = answer.reason != self._reason and not self._looking
         if not busy and not self._leaving.is_set() and (finished or news):
@@ -123,6 +134,8 @@ class Runner:
             raise
         else:
             self.faults += result.ending in NOT_STARTED
+            if result.base:
+                self._bases.note_failure(result.base)
             await self._end(attempt, result)
         finally:
             self.attempts[slot] = None

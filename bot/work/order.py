@@ -75,8 +75,12 @@ class Selection:
     repos: Collection[RepoId] | None = None
     labels: tuple[str, ...] = ()
     without: tuple[str, ...] = ()
+    only: IssueId | None = None
+    """If set, no other item is selected."""
 
     def has(self, item: IssueId, state: State) -> bool:
+        if self.only not in (None, item):
+            return False
         if self.repos is not None and item.repo not in self.repos:
             return False
         if not self.labels and not self.without:

@@ -1,85 +1,20 @@
 """An attempt spends and pushes only what the bot allows. The attempts run in this process, which keeps them quick."""
 
 import asyncio
-from collections.abc import AsyncIterator
-from contextlib import aclosing
-from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
 
-from bot.api.rpc.caller import Address
-from bot.cli.client import remote
-from bot.config.user_token import user_auth
-from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import BEAT, ENROLL, LIST, NEXT, SET
-from bot.lab.runs.lab import PROFILE, TOKEN, USER, Lab, run_lab, shop
+from bot.features.claims.runs.operations import BEAT, LIST, SET
+from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
 from bot.runner import attempt as attempts
-from bot.runner.agents.profiles import Profile
-from bot.runner.attempt import Attempt
-from bot.runner.connection import Connection
-from bot.runner.folder import Folder
-from bot.runner.git.workspace import Workspaces
-from bot.runner.github import RunnerGitHub
-from bot.runner.parts import Parts
-from bot.runner.pulls import Pulls
-from bot.vocabulary import Duration, RepoName
+from bot.vocabulary import RepoName
+from tests.runner.machine import Machine
 
 pytestmark = pytest.mark.anyio
-
-
-@dataclass
-class Machine:
-    """A runner's machine, with one ready issue."""
-
-    lab: Lab
-    parts: Parts
-    offline: asyncio.Event
-
-    async def claim_issue(self, agent: str, test: str = "true") -> Attempt:
-        """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
-        request = runs.Next(PROFILE, "laptop", limits=runs.Limits(dollars=2))
-        job = (await self.parts.bot.call(NEXT, request)).job
-        assert job
-        command = ("sh", "-c", agent, "{dollars}")
-        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
-        return Attempt(replace(self.parts, profile=profile), 1, job, lambda _: None)
-
-
-@pytest.fixture
-async def machine(tmp_path: Path) -> AsyncIterator[Machine]:
-    async with run_lab(tmp_path, shop("api", "web", policy={"trust": []})) as lab:
-        lab.open("api", "Add a table")
-        await lab.stage.rest()
-        environment = lab.environment()
-        offline = asyncio.Event()
-
-        def find_bot() -> Address:
-            if offline.is_set():
-                raise Outage("no bot runs")
-            return remote.address(environment)
-
-        bot = Connection(find_bot, Duration(60_000))
-        api_url = lab.stage.box.api_url
-        auth = user_auth("127.0.0.1", environment, lambda _: None, "a test")
-        async with aclosing(bot), RunnerGitHub(api_url, auth) as github:
-            await bot.call(ENROLL, runs.Enroll(PROFILE))
-            folder = Folder(tmp_path / "runner")
-            pulls = Pulls(github, api_url, lambda: TOKEN)
-            parts = Parts(
-                profile=Profile(PROFILE),
-                bot=bot,
-                folder=folder,
-                pulls=pulls,
-                workspaces=Workspaces(folder.work, pulls, environment),
-                environment=environment,
-                report=lambda _: None,
-            )
-            with folder.named(PROFILE):
-                yield Machine(lab, parts, offline)
 
 
 async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: Machine) -> None:

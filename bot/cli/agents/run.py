@@ -11,6 +11,7 @@ from textwrap import indent
 from typing import Any
 
 import click
+from msgspec.structs import replace
 
 from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
 from bot.cli.agents.run_screen import print_event, screen
@@ -24,7 +25,7 @@ from bot.config.user_token import refuse_redirect, user_auth
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import ENROLL, LIST, PREVIEW
+from bot.features.claims.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles
 from bot.runner.connection import Connection
@@ -103,8 +104,9 @@ class RunGroup(click.Group):
 def run_command(context: click.Context, /, **given: Any) -> int | None:
     """Start coding agents on ready issues, and open a draft pull request for each.
 
-    With PLAN, an issue, only on its work. It needs the running bot, git, and your GitHub token, from `gh` or GH_TOKEN.
-    On another machine, set ECOS_URL and an agent's ECOS_TOKEN. Ctrl-C stops the agents and keeps their work.
+    With PLAN, only on its work, or on that one issue if it has no parts. It needs the running bot, git, and your
+    GitHub token, from `gh` or GH_TOKEN. On another machine, set ECOS_URL and an agent's ECOS_TOKEN.
+    Ctrl-C stops the agents and keeps their work.
     """
     return None if context.invoked_subcommand else _start(Options(**given))
 
@@ -148,7 +150,8 @@ async def _parts(
         )
 
 
-def _request(options: Options, profile: Profile, runner: str) -> runs.Next:
+async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Next:
+    profile = parts.profile
     slots = options.slots or profile.limits.get("slots", 1)
     request = {
         "profile": profile.name,
@@ -158,9 +161,12 @@ def _request(options: Options, profile: Profile, runner: str) -> runs.Next:
         "limits": {**profile.limits, "slots": slots},
     }
     try:
-        return from_plain(runs.Next, request)
+        asked = from_plain(runs.Next, request)
     except ValueError as error:
         raise click.UsageError(str(error)) from None
+    if asked.plan and not await parts.bot.call(IS_PLAN, runs.IsPlan(asked.plan)):
+        return replace(asked, plan=None, issue=asked.plan)
+    return asked
 
 
 async def _run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
@@ -182,7 +188,7 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
                 ) from None
             if warn:
                 show(NO_SANDBOX.format(name=profile.name), err=True)
-            runner = Runner(parts, _request(options, profile, name), once=options.once)
+            runner = Runner(parts, await _build_request(parts, options, name), once=options.once)
             async with screen(runner):
                 stopped = await _until_stopped(runner)
     if stopped:
@@ -214,7 +220,7 @@ async def _until_stopped(runner: Runner) -> bool:
 
 async def _preview(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
     async with _parts(environment, options, profile) as parts:
-        found = await parts.bot.call(PREVIEW, _request(options, profile, "dry-run"))
+        found = await parts.bot.call(PREVIEW, await _build_request(parts, options, "dry-run"))
         jobs = [await _planned(parts, *one) for one in zip(found.jobs, found.contexts, strict=True)]
         lines = [line for job in jobs for line in _lines(job)]
         show_result({"jobs": jobs, "message": found.message}, filter(None, (*lines, found.message)))

@@ -61,6 +61,8 @@ _ENDINGS: dict[str | None, str] = {
     Ending.STOPPED: "the agent was stopped",
     Ending.ASKED: "the agent asked a question",
     Ending.BLOCKED: "the issue was blocked",
+    Ending.AGENT_FAILED: "the agent failed even on a trivial task",
+    Ending.BASE_FAILED: "the tests fail on the base branch too",
     Ending.SIGN_IN: "the agent was not signed in",
     Ending.QUOTA: "the agent's quota was used up",
     Ending.SIGNING: "the commit could not be signed",
@@ -69,13 +71,7 @@ _ENDINGS: dict[str | None, str] = {
     Ending.SETUP_FAILED: "the set-up failed",
     Ending.PUSH_FAILED: "the push or the pull request failed",
 }
-_NEEDS = {
-    "attempts": "its attempts are used up",
-    "turns": "its repairs are used up",
-    "minutes": "its time is used up",
-    "dollars": "its budget is used up",
-    "rejected": "its pull request was closed",
-}
+_USED_UP = ("attempts", "turns", "minutes", "dollars")
 _NAMES = [name.replace("_", "-") for name in get_args(runs.LimitName)]
 
 folder_option = click.option(
@@ -134,7 +130,7 @@ def _state(row: runs.RunRow) -> str:
     if row.needs == "stopped":
         return "stopped until `/ecos release`"
     last = _ENDINGS.get(row.exact_ending) or _ENDINGS.get(row.ending, "")
-    return f"needs a person: {_NEEDS.get(row.needs, last)}" if row.needs else last
+    return f"needs a person: {runs.NEEDS.get(row.needs, last)}" if row.needs else last
 
 
 def _run(row: runs.RunRow) -> tuple[str, ...]:
@@ -208,8 +204,30 @@ def pause_command(environment: Mapping[str, str], profile: str) -> None:
 @json_option()
 @pass_settings
 def resume_command(environment: Mapping[str, str], profile: str) -> None:
-    """End the pause of PROFILE, also one for a sign-in or a quota."""
+    """End the pause of PROFILE, and its waits after a failure, so that it is tried now."""
     _change(environment, profile=profile, paused=False)
+
+
+@click.command("retry", short_help="Release all issues that failed attempts have put on hold.")
+@click.argument("profile")
+@json_option()
+@pass_settings
+def retry_command(environment: Mapping[str, str], profile: str) -> None:
+    """Resume PROFILE, and release each issue whose attempts, repairs, time or money its failures have used up.
+
+    Each gets its limits again. An agent's own question, a rejected pull request and a stop still wait for you.
+    """
+    remote.request(environment, SET, arguments(runs.Set, {"profile": profile, "paused": False}))
+    listing = remote.request(environment, LIST, runs.List())
+    held = [row.item for row in listing.runs if row.profile == profile and row.needs in _USED_UP]
+    released = []
+    for item in held:
+        answer = speak(environment, {"words": ["release", item]})
+        if not answer.get("done"):
+            raise UserMistake(f"{item} was not released: {answer.get('text', '')}")
+        released.append(item)
+    lines = [f"Released {item}" for item in released]
+    show_result({"released": released}, lines or [f"No failure of {profile} holds an issue."])
 
 
 @click.command("stop", short_help="Stop the agent on an issue.")
@@ -264,5 +282,6 @@ SUBCOMMANDS = (
     set_command,
     pause_command,
     resume_command,
+    retry_command,
     stop_command,
 )

@@ -29,6 +29,7 @@ _HEAD = ("slot", "item", "attempt", "state", "time", "cost")
 _SEE_LOG = (
     *(Ending.NO_CHANGE, Ending.TESTS_FAILED, Ending.CRASHED, Ending.SILENT),
     *(Ending.SIGN_IN, Ending.QUOTA, Ending.SETUP_FAILED),
+    *(Ending.AGENT_FAILED, Ending.BASE_FAILED),
 )
 
 

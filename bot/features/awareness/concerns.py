@@ -8,12 +8,10 @@ from itertools import pairwise
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
-from bot.record.clients import MACHINE_FAULTS
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
 from bot.state.cycles import components, cycle_through
 from bot.state.feature_tables.approvals import awaits_approval
-from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Account
 from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, closers, marked
 from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.repairs import causes, failures, is_given_up, repair_of
@@ -44,14 +42,8 @@ def held(item: IssueId, work: OpenWork) -> Signal | None:
 
 
 def runner(item: IssueId, work: OpenWork) -> Signal | None:
-    """The last attempt at ``item`` failed for a reason on the runner's machine. Its other needs are questions."""
-    run = AGENT_RUNS.of(work.state).get(item)
-    attempt = run.attempts[-1] if run and run.attempts and run.need is None else None
-    if attempt is None or attempt.ended is None or _is_held(item, work):
-        return None
-    pause = ACCOUNTS.of(work.state).get(attempt.profile, Account()).pause
-    awaits_resume = pause and pause.cause is attempt.ending and pause.until is None
-    if not awaits_resume and attempt.ending not in MACHINE_FAULTS:
+    """Return the signal for a fault that pauses a profile or holds up a repository. Each fault has one."""
+    if (attempt := work.runner_faults.get(item)) is None or attempt.ended is None:
         return None
     return Signal(Concern.RUNNER, item, attempt.ended, weight=1 + len(work.around(item).dependents))
 

@@ -166,6 +166,7 @@ def sentence(
             next((one for one in run.attempts if one.ended == signal.since), None) if run else None
         )
         values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
+        values["name"] = audience.short(signal.item)
     if signal.rule in _ASKED:
         question = open_question(signal.item, audience.state)
         words = audience.words(question.text) if question else None

@@ -18,6 +18,12 @@ if TYPE_CHECKING:
 
 MARKER = re.compile(r"^(?:<{7} |={7}$|>{7} ).*\n", re.MULTILINE)
 HEARTBEAT_S = 0.5
+TRIAL = "ecos-trial.txt"
+"""The file that the runner's trivial task asks for. That task takes no step of a script."""
+OUTAGE = "gateway-is-down"
+"""While FOLDER has this file, each start fails, and takes no step of a script."""
+REFUSED = "refused-starts"
+"""The file with a line for each of those starts."""
 
 
 def folder_of(scripts: Path, item: str) -> Path:
@@ -27,6 +33,11 @@ def folder_of(scripts: Path, item: str) -> Path:
 
 def work(scripts: Path, prompt: str) -> int:
     item = os.environ["ECOS_ITEM"]
+    if (scripts / OUTAGE).exists():
+        return _fail_without_model(scripts, item)
+    if TRIAL in prompt:
+        Path(TRIAL).write_text("ok", "utf-8")
+        return 0
     step = _begin(folder_of(scripts, item), prompt)
     for path, text in _texts():
         if MARKER.search(text):
@@ -44,6 +55,13 @@ def work(scripts: Path, prompt: str) -> int:
         time.sleep(HEARTBEAT_S)
     _say(json.dumps({"type": "result", "is_error": False} | step.get("result", {})))
     return int(step.get("exit_code", 0))
+
+
+def _fail_without_model(scripts: Path, item: str) -> int:
+    with (scripts / REFUSED).open("a", encoding="utf-8") as file:
+        file.write(f"{item}\n")
+    _say(f"Request {time.time_ns()} failed: the gateway does not answer")
+    return 1
 
 
 def _begin(folder: Path, prompt: str) -> dict[str, Any]:

@@ -55,6 +55,19 @@ class Scripts:
             (Start(**json.loads(one.read_bytes())) for one in files), key=lambda one: one.at
         )
 
+    def set_gateway(self, *, is_up: bool) -> None:
+        """Begin or end an outage of the agent's imaginary model."""
+        self.folder.mkdir(parents=True, exist_ok=True)
+        if is_up:
+            (self.folder / agent.OUTAGE).unlink(missing_ok=True)
+        else:
+            (self.folder / agent.OUTAGE).touch()
+
+    def count_refused_starts(self) -> int:
+        """Count the starts of the agent during outages."""
+        file = self.folder / agent.REFUSED
+        return len(file.read_text("utf-8").splitlines()) if file.exists() else 0
+
     def profile(self) -> dict[str, Any]:
         python = (sys.executable, "-I", "-S")
         command, test = [*python, agent.__file__, str(self.folder)], [*python, check.__file__]

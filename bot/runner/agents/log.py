@@ -3,7 +3,7 @@
 import os
 import re
 from collections import deque
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 from bot.system.files import replace_file
@@ -79,6 +79,12 @@ class Log:
 
     def close(self) -> None:
         self._file.close()
+
+
+def add_to_log(path: Path, text: str) -> None:
+    """Append a line of the runner's own. If that fails, the next program that writes there reports it."""
+    with suppress(OSError), closing(Log(path)) as log:
+        log.add(text)
 
 
 class LogReader:

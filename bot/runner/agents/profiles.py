@@ -64,6 +64,7 @@ class Profile:
     allow: tuple[str, ...] = ()
     setup: tuple[Command, ...] = ()
     test: tuple[Command, ...] = ()
+    tests_first: bool = False
     repositories: Mapping[str, Steps] = field(default_factory=dict)
     skills: tuple[tuple[str, int], ...] = ()
     limits: Mapping[str, float] = field(default_factory=dict)
@@ -317,6 +318,7 @@ _KEYS: dict[str, Callable[[Entry], Any]] = {
     "allow": lambda entry: tuple(map(_read_path_pattern, entry.rows("[tests/keys/*.pem]"))),
     "setup": _commands,
     "test": _commands,
+    "tests_first": Entry.flag,
     "repositories": _repositories,
     "skills": lambda entry: profile_in("", {"skills": entry}).skills,
     "limits": _limits,

@@ -123,7 +123,10 @@ class Clone:
             raise GitFailed(
                 f"its repository has no branch {remote.default_branch}: push a first commit"
             ) from None
-        listed = await self._here(git)("for-each-ref", "--format=%(refname) %(objectname)")
+        return await self.read_refs()
+
+    async def read_refs(self) -> dict[str, str]:
+        listed = await self.git("for-each-ref", "--format=%(refname) %(objectname)")
         return dict(line.split(" ") for line in listed.split("\n") if line)
 
     def _unlock(self, *patterns: str) -> None:

@@ -144,6 +144,20 @@ class Workspace:
         """The files when the runner last saw them."""
         return self._record.commit
 
+    @property
+    def base_commit(self) -> str:
+        """The commit of :attr:`base` that the work builds on."""
+        return self._record.base
+
+    @property
+    def merges_base(self) -> bool:
+        """Whether the branch on GitHub lacks commits of the base, which a push would bring."""
+        return len(self._record.parents) > 1
+
+    @property
+    def remote(self) -> Remote:
+        return self._record.remote
+
     def _load(self) -> None:
         if stored := read_record(self._file):
             self._record = replace(stored, ref=self.ref, remote=self._record.remote)
@@ -293,6 +307,12 @@ class Workspace:
             await carrying.show_conflicts(tree, self._record)
             self._save(busy=False)
 
+    async def undo_set_up(self) -> None:
+        """Remove what a set-up that failed has written, so that an agent can work here."""
+        async with self._step("undo the set-up of") as git:
+            await carrying.show_conflicts(await self._settle(git), self._record)
+            self._save(busy=False)
+
     async def collect(self) -> Changes:
         """Commit what the agent has left, fetch it into the clone, and check it there."""
         async with self._step("collect the work on") as git:
@@ -355,7 +375,7 @@ class Workspace:
         async with self._step("push the branch of") as git:
             refs = await self._look_at_github()
             if changes.commit == self.commit and await self._builds_on(refs):
-                is_published = not changes.edited and len(self._record.parents) == 1
+                is_published = not changes.edited and not self.merges_base
                 if is_published or await self._push(git, changes, message):
                     return True
                 refs = await self._look_at_github()

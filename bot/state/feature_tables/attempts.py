@@ -130,10 +130,18 @@ class Booking:
 
 @dataclass(frozen=True, slots=True)
 class Pause:
-    """``cause``: one of ``PROFILE_FAULTS``, or ``None`` if asked for. Without ``until`` it lasts until it is ended."""
+    """A profile starts nothing. After a fault it is tried again at ``until``, and this stays until it has worked."""
 
     cause: Ending | None = None
+    """One of ``PROFILE_FAULTS``, or ``None`` if a person asked for the pause."""
     until: Instant | None = None
+    faults: int = 0
+    """How many came in a row."""
+    only: IssueId | None = None
+    """The one issue that has shown the fault so far. It may just be hard, so the others can start."""
+
+    def is_in_force(self, now: Instant) -> bool:
+        return self.until is None or now < self.until
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,6 +153,10 @@ class Backoff:
     cause: Ending
     faults: int
     until: Instant
+
+    def is_in_force(self, now: Instant) -> bool:
+        """A failing base would waste an agent. So at ``until`` the runner tries it without one, and reports."""
+        return self.cause is Ending.BASE_FAILED or now < self.until
 
 
 @dataclass(frozen=True, slots=True)

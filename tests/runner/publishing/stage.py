@@ -14,13 +14,14 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
 from bot.runner.agents.profiles import Profile
-from bot.runner.attempt import Attempt, Result
+from bot.runner.attempt import Attempt
 from bot.runner.connection import Connection
 from bot.runner.folder import Folder
 from bot.runner.git.workspace import Workspaces
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import Parts
 from bot.runner.pulls import Pulls
+from bot.runner.result import Result
 from bot.vocabulary import Duration
 
 _PUPPET = """

@@ -9,10 +9,23 @@ from bot.record.clients import Ending
 from bot.text.fingerprints import MOST, Fingerprint
 
 MOST_SLOTS = 50
+MOST_GIVEN_BACK = 100
 CONTEXT_SIZE = 40_000
 """Characters of context in a prompt."""
 OUTPUT_SIZE = 6_000
 """Characters from the end of an issue's output that the dashboard shows."""
+
+NEEDS = {
+    "attempts": "its attempts are used up",
+    "turns": "its repairs are used up",
+    "minutes": "its time is used up",
+    "dollars": "its budget is used up",
+    "rejected": "its pull request was closed",
+    "workflow-files": "it changed workflow files",
+    "foreign-commits": "other commits could not be merged",
+    "stopped": "a person stopped it",
+}
+"""Why a run waits for a person, in words."""
 
 Name = Annotated[str, Meta(max_length=40)]
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
@@ -53,6 +66,10 @@ class Enroll(Arguments, frozen=True):
     profile: Name
 
 
+class IsPlan(Arguments, frozen=True):
+    item: Item
+
+
 class Next(Arguments, frozen=True):
     """``profile``: the agent that the terminal acts as. With an agent's token, it is that agent in all operations.
 
@@ -68,6 +85,8 @@ class Next(Arguments, frozen=True):
     limits: Limits = Limits()
     lasting: Annotated[int, Meta(ge=1, le=86_400)] = 300
     wait: Annotated[int, Meta(ge=0, le=LONGEST_WAIT)] = 0
+    issue: Item | None = None
+    """In place of ``plan``: the one issue that a person has named."""
 
 
 class Job(Struct, frozen=True, kw_only=True):
@@ -101,6 +120,18 @@ class Job(Struct, frozen=True, kw_only=True):
     depends_on: tuple[str, ...] = ()
     is_last: bool = False
     """If this attempt fails, the issue's attempts or repairs are used up."""
+    despite_base: bool = False
+    """A person started this issue although the base fails. It may be the fix, so each failure is the work's."""
+
+
+class WaitingRepository(Struct, frozen=True, kw_only=True):
+    """A repository in which the runner starts nothing, since set-up or tests fail on its base."""
+
+    name: str
+    faults: int
+    """How often the base has failed in a row."""
+    is_due: bool
+    """It is time to try the base again, even without a new commit."""
 
 
 class NextResult(Struct, frozen=True, kw_only=True):
@@ -113,6 +144,7 @@ class NextResult(Struct, frozen=True, kw_only=True):
     reason: str = ""
     message: str = ""
     more: bool = False
+    waiting: tuple[WaitingRepository, ...] = ()
 
 
 class Preview(Struct, frozen=True):
@@ -151,7 +183,7 @@ class BeatResult(Struct, frozen=True, kw_only=True):
     dollars_left: float | None = None
 
 
-class End(Arguments, frozen=True):
+class End(Arguments, frozen=True, omit_defaults=True):
     """As :class:`Beat`. An agent that ran at an unknown cost is charged all that it was allowed.
 
     ``pull_request``: its number in the issue's repository.
@@ -166,6 +198,17 @@ class End(Arguments, frozen=True):
     output: Output = ""
     broke_off: bool = False
     """The agent did not finish the work that was pushed, so it answers no request for changes."""
+    give_back: Annotated[tuple[int, ...], Meta(max_length=MOST_GIVEN_BACK)] = ()
+    """With the ending ``agent-failed``: the tokens of earlier attempts that failed in the same way."""
+
+
+class BaseReport(Arguments, frozen=True):
+    """The runner has tried the base of a waiting repository. ``failure`` is ``None`` if set-up and tests passed."""
+
+    profile: Name
+    runner: RunnerName
+    repository: Annotated[str, Meta(max_length=200)]
+    failure: Literal["setup-failed", "base-failed"] | None = None
 
 
 class EndResult(Struct, frozen=True):

@@ -1,7 +1,8 @@
 """The calls of runners, the facts that follow from them, and how these change the state."""
 
+from bot.features.claims.runs.waits import apply_base_result, update_backoffs, update_pause
 from bot.frozen import replace
-from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, PROFILE_FAULTS, Ending
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED, Ending
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import (
@@ -9,9 +10,7 @@ from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     ALL_PROFILES,
     KEPT_ATTEMPTS,
-    Account,
     Attempt,
-    Backoff,
     Booking,
     Need,
     Pause,
@@ -26,11 +25,7 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.claims import Holder
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId, TextId
-
-FIRST_BACKOFF, LONGEST_BACKOFF = Duration(60_000), HOUR
-KEPT_BACKOFFS = 200
-QUOTA_PAUSE = Duration(30 * 60_000)
+from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
 
 
 @kind("start-called")
@@ -38,6 +33,7 @@ class StartCalled(FeatureInbound):
     """The slot ``by`` of ``runner`` asks for ``item``, or for the repair of ``pull``. ``digest``: of its agent's token.
 
     ``closed``: how many of the pull requests that the profile ever opened are closed; a decision cannot read them all.
+    ``plan``: the runner's. It is ``item`` itself if a person named that issue.
     ``question``: the text to post instead, if the run has that ``need``.
     """
 
@@ -82,6 +78,19 @@ class EndCalled(FeatureInbound):
     question: TextId | None = None
     broke_off: bool = False
     """The agent did not finish the work that was pushed."""
+    given_back: tuple[tuple[IssueId, Index], ...] = ()
+    """The earlier attempts that failed for the same fault of the profile, with their tokens."""
+
+
+@kind("base-called")
+class BaseCalled(FeatureInbound):
+    """``runner`` has tried the base of ``repo`` without an agent. ``failure`` is ``None`` if it passed."""
+
+    profile: str
+    runner: str
+    repo: RepoId
+    failure: Ending | None
+    item: IssueId = ALL_PROFILES
 
 
 @kind("limits-called")
@@ -138,6 +147,25 @@ class AttemptCharged(Fact):
     cost: int
 
 
+@kind("attempt-given-back")
+class AttemptGivenBack(Fact):
+    """An attempt turned out to have failed for a fault of its profile. Its time and cost still count."""
+
+    item: IssueId
+    profile: str
+    token: Index
+
+
+@kind("base-tried")
+class BaseTried(Fact):
+    """The fields are those of :class:`BaseCalled`."""
+
+    profile: str
+    runner: str
+    repo: RepoId
+    failure: Ending | None
+
+
 @kind("run-held")
 class RunHeld(Fact):
     item: IssueId
@@ -183,14 +211,16 @@ def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
     if (booking := booking_of(fact.profile, fact.token, branch)) is None:
         return
     account, run = account_of(fact.profile, branch), AGENT_RUNS.of(branch).get(fact.item)
-    use = Use(int(fact.ending not in NOT_STARTED), 0, fact.time, fact.cost or 0)
+    # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
+    counts_today = fact.ending not in NOT_STARTED or fact.ending is Ending.AGENT_FAILED
+    use = Use(int(counts_today), 0, fact.time, fact.cost or 0)
     account = replace(
         account,
-        pause=_pause(account, fact, now),
+        pause=update_pause(account.pause, fact.item, fact.ending, now),
         day=max(account.day, now // DAY),
         today=used_today(account, now) + use,
         running=tuple(other for other in account.running if other != booking),
-        backoffs=_backoffs(account, booking, fact.ending, now),
+        backoffs=update_backoffs(account, booking, fact.ending, now),
         opened=account.opened + bool(fact.pull and run and run.pull != fact.pull),
     )
     ACCOUNTS.put(branch, fact.profile, account, index)
@@ -242,31 +272,30 @@ def _charge(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> 
         ACCOUNTS.put(branch, fact.profile, account, index)
 
 
-def _pause(account: Account, fact: AttemptEnded, now: Instant) -> Pause | None:
-    """A person's pause stays theirs."""
-    if fact.ending not in PROFILE_FAULTS or account.pause == Pause():
-        return account.pause
-    until = Instant(now + QUOTA_PAUSE)
-    return Pause(fact.ending, until if fact.ending is Ending.QUOTA else None)
+def _give_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant) -> None:
+    run = AGENT_RUNS.of(branch).get(fact.item)
+    if run is None or (old := attempt_in(run, fact.profile, fact.token)) is None:
+        return
+    new = replace(old, ending=Ending.AGENT_FAILED)
+    run = replace(
+        run,
+        attempts=tuple(new if attempt is old else attempt for attempt in run.attempts),
+        total=_subtract_attempt(run.total, old),
+        used=_subtract_attempt(run.used, old),
+    )
+    AGENT_RUNS.put(branch, fact.item, run, index)
 
 
-def _backoffs(
-    account: Account, booking: Booking, ending: Ending, now: Instant
-) -> tuple[Backoff, ...]:
-    own = [
-        backoff
-        for backoff in account.backoffs
-        if backoff.runner == booking.runner and backoff.repo in (None, booking.item.repo)
-    ]
-    if any(now < backoff.until for backoff in own):  # the attempt began before it
-        return account.backoffs
-    others = tuple(backoff for backoff in account.backoffs if backoff not in own)
-    if ending not in MACHINE_FAULTS:
-        return others
-    faults = max((backoff.faults for backoff in own), default=0)
-    until = Instant(now + min(FIRST_BACKOFF << min(faults, 10), LONGEST_BACKOFF))
-    repo = None if ending is Ending.NO_PROGRAM else booking.item.repo
-    return (*others, Backoff(booking.runner, repo, ending, faults + 1, until))[-KEPT_BACKOFFS:]
+def _subtract_attempt(use: Use, attempt: Attempt) -> Use:
+    if attempt.repairs:
+        return replace(use, turns=max(0, use.turns - 1))
+    return replace(use, attempts=max(0, use.attempts - 1))
+
+
+def _note_base(branch: State, fact: BaseTried, index: Index, now: Instant) -> None:
+    account = account_of(fact.profile, branch)
+    backoffs = apply_base_result(account, fact.runner, fact.repo, fact.failure, now)
+    ACCOUNTS.put(branch, fact.profile, replace(account, backoffs=backoffs), index)
 
 
 def _hold(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
@@ -286,6 +315,8 @@ FOLDS = (
     Fold(AttemptReported, _report),
     Fold(AttemptEnded, _end),
     Fold(AttemptCharged, _charge),
+    Fold(AttemptGivenBack, _give_back),
+    Fold(BaseTried, _note_base),
     Fold(RunHeld, _hold),
     Fold(LimitsChosen, _choose),
 )

@@ -6,10 +6,13 @@ A running attempt reserves its whole allowance, so that parallel attempts cannot
 from enum import StrEnum
 
 from bot.frozen import dataclass
+from bot.record.clients import BASE_FAULTS
 from bot.state.feature_tables.agents import profiles
 from bot.state.feature_tables.attempts import (
     ACCOUNTS,
+    AGENT_RUNS,
     Account,
+    Backoff,
     Booking,
     Need,
     Pause,
@@ -18,6 +21,7 @@ from bot.state.feature_tables.attempts import (
     account_of,
     used_today,
 )
+from bot.state.feature_tables.repairs import Flaw, causes, pull_to_repair
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 
@@ -30,6 +34,7 @@ SMALLEST_PART, SMALLEST_PART_BESIDE_OTHERS = 20, 4
 class Obstacle(StrEnum):
     PAUSED = "paused"
     BACKOFF = "backoff"
+    BASE = "base"
     DAILY_ATTEMPTS = "daily_attempts"
     DAILY_MINUTES = "daily_minutes"
     DAILY_DOLLARS = "daily_dollars"
@@ -53,13 +58,13 @@ class Budget:
         listed, pause = profiles(self.state).get(self.profile), self.account.pause
         if listed is not None and listed.capacity == 0:
             return Pause()
-        return None if pause and pause.until and pause.until <= self.now else pause
+        return pause if pause and pause.is_in_force(self.now) else None
 
     def obstacle(self, runner: str) -> Obstacle | None:
         """Why ``runner`` may start nothing at all."""
-        if self.pause:
+        if self.pause and self.pause.only is None:
             return Obstacle.PAUSED
-        if self._backs_off(runner, None):
+        if self.find_backoff(runner, None):
             return Obstacle.BACKOFF
         attempts = used_today(self.account, self.now).attempts + len(self.account.running)
         if self._reached("daily_attempts", attempts):
@@ -72,10 +77,29 @@ class Budget:
                     return Obstacle(f"daily_{name}")
         return None
 
-    def obstacle_at(self, runner: str, repo: RepoId, closed: int | None) -> Obstacle | None:
-        """``closed``: as in ``StartCalled``; ``None`` for a turn, which opens no pull request."""
-        if self._backs_off(runner, repo):
+    def find_wait(self, runner: str, item: IssueId, *, is_named: bool) -> Obstacle | None:
+        """Find the fault for whose end ``item`` waits. ``is_named``: a person started the runner for this issue."""
+        if self.pause and self.pause.only == item:
+            return Obstacle.PAUSED
+        if (backoff := self.find_backoff(runner, item.repo)) is None:
+            return None
+        if backoff.cause not in BASE_FAULTS:
             return Obstacle.BACKOFF
+        return None if is_named or self._has_untried_request(item) else Obstacle.BASE
+
+    def _has_untried_request(self, item: IssueId) -> bool:
+        """Whether a person asked for a repair, and no attempt has failed on the base since."""
+        pull = pull_to_repair(item, self.state)
+        if pull is None:
+            return False
+        attempts = AGENT_RUNS.of(self.state).get(item, Run(self.now)).attempts
+        tried = max((past.began for past in attempts if past.ending in BASE_FAULTS), default=0)
+        return any(
+            cause.flaw is Flaw.ASKED and cause.at > tried for cause in causes(pull, self.state)
+        )
+
+    def obstacle_at(self, repo: RepoId, closed: int | None) -> Obstacle | None:
+        """``closed``: as in ``StartCalled``; ``None`` for a turn, which opens no pull request."""
         there = sum(booking.item.repo == repo for booking in bookings(self.state))
         if self._reached("slots_per_repository", there):
             return Obstacle.SLOTS_PER_REPOSITORY
@@ -134,11 +158,11 @@ class Budget:
     def _is_spent(self, name: str, used: int) -> bool:
         return self._reached(name, used + self.limits.get(name, 0) // SMALLEST_PART)
 
-    def _backs_off(self, runner: str, repo: RepoId | None) -> bool:
-        return any(
-            (backoff.runner, backoff.repo) == (runner, repo) and self.now < backoff.until
-            for backoff in self.account.backoffs
-        )
+    def find_backoff(self, runner: str, repo: RepoId | None) -> Backoff | None:
+        for backoff in self.account.backoffs:
+            if (backoff.runner, backoff.repo) == (runner, repo) and backoff.is_in_force(self.now):
+                return backoff
+        return None
 
 
 def _reserved_cost(booking: Booking) -> int:

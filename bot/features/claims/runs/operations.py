@@ -18,6 +18,9 @@ def _runs(parts: Parts) -> "RunService":
 READS, AGAIN, RUNNER = Effect.READS, Effect.IDEMPOTENT, Right.RUNNER
 
 ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _runs(bot).enroll, AGAIN)
+IS_PLAN = Operation(
+    "runs.is_plan", types.IsPlan, bool, lambda bot: _runs(bot).is_plan, READS, RUNNER
+)
 NEXT = Operation(
     "runs.next", types.Next, types.NextResult, lambda bot: _runs(bot).next, AGAIN, RUNNER
 )
@@ -28,6 +31,9 @@ BEAT = Operation(
     "runs.beat", types.Beat, types.BeatResult, lambda bot: _runs(bot).beat, AGAIN, RUNNER
 )
 END = Operation("runs.end", types.End, types.EndResult, lambda bot: _runs(bot).end, AGAIN, RUNNER)
+BASE = Operation(
+    "runs.base", types.BaseReport, bool, lambda bot: _runs(bot).note_base, AGAIN, RUNNER
+)
 LIST = Operation(
     "runs.list", types.List, types.Listing, lambda bot: _runs(bot).listing, READS, RUNNER
 )

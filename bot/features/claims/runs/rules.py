@@ -14,7 +14,10 @@ from bot.features.claims.runs.facts import (
     AttemptBegun,
     AttemptCharged,
     AttemptEnded,
+    AttemptGivenBack,
     AttemptReported,
+    BaseCalled,
+    BaseTried,
     BeatCalled,
     EndCalled,
     LimitsCalled,
@@ -58,6 +61,8 @@ _FOR_PEOPLE = {
     Ending.WORKFLOW_FILES: Need.WORKFLOW_FILES,
     Ending.FOREIGN_COMMITS: Need.FOREIGN_COMMITS,
 }
+_MAY_BE_OUTAGES = (Ending.NO_CHANGE, Ending.CRASHED, Ending.SILENT, Ending.TESTS_FAILED)
+"""How the attempt of an agent that could not work ends. The tests fail on the work of an earlier one."""
 
 
 def called(inbound: Inbound, situation: Situation) -> Decision:
@@ -69,7 +74,9 @@ def called(inbound: Inbound, situation: Situation) -> Decision:
         case BeatCalled():
             decision = Decision(_reported(inbound, state, now))
         case EndCalled():
-            decision = _ended(inbound, situation)
+            decision = _ended(inbound, situation) + Decision(tuple(_give_back(inbound, state)))
+        case BaseCalled(profile, runner, repo, failure):
+            decision = Decision((BaseTried(profile, runner, repo, failure),))
         case LimitsCalled():
             decision = Decision(chosen(inbound, state, now))
         case _:
@@ -92,7 +99,9 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     busy = is_running(item, state) or any(b.slot == slot for b in budget.account.running)
     if busy or need_of(item, state) or budget.obstacle(call.runner):
         return NOTHING
-    if budget.obstacle_at(call.runner, item.repo, None if turn else call.closed):
+    if budget.find_wait(call.runner, item, is_named=call.plan == item):
+        return NOTHING
+    if budget.obstacle_at(item.repo, None if turn else call.closed):
         return NOTHING
     claiming = WorkCalled(item, Verb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claimed := act(claiming, state, now), WorkRefused):
@@ -214,6 +223,13 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
     )
 
 
+def _give_back(call: EndCalled, state: State) -> Iterator[Fact]:
+    for item, token in dict.fromkeys(call.given_back):
+        attempt = attempt_in(AGENT_RUNS.of(state).get(item), call.profile, token)
+        if attempt is not None and attempt.ending in _MAY_BE_OUTAGES:
+            yield AttemptGivenBack(item, call.profile, token)
+
+
 def _delivered(pull: IssueId, item: IssueId, claim: Claim | None, state: State) -> Iterator[Fact]:
     """The claim goes into review when ecos sees the pull request, which may take a while with polling."""
     if claim is not None:
@@ -247,6 +263,8 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     run = AGENT_RUNS.of(state).get(item)
     pulls = (run and run.pull, None if isinstance(inbound, BeatCalled) else inbound.pull)
     yield from map(item_key, (ALL_PROFILES, item, *closers(item, state), *filter(None, pulls)))
+    if isinstance(inbound, EndCalled):
+        yield from (item_key(earlier) for earlier, _ in inbound.given_back)
 
 
 NEEDS = Needs(_keys)

@@ -58,6 +58,19 @@ SENTENCES = (
         lambda fact, log: f"the cost of an attempt at {log.item(fact.item)} came after its end",
     ),
     LogDescription(
+        facts.AttemptGivenBack,
+        lambda fact, log: (
+            f"an attempt at {log.item(fact.item)} does not count, since {fact.profile} fails on any task"
+        ),
+    ),
+    LogDescription(
+        facts.BaseCalled, lambda call, _: f"a runner of {call.profile} tried a base branch again"
+    ),
+    LogDescription(
+        facts.BaseTried,
+        lambda fact, _: f"the base branch {'still fails' if fact.failure else 'passes again'}",
+    ),
+    LogDescription(
         facts.RunHeld,
         lambda fact, log: f"runners leave {log.item(fact.item)} to a person: {fact.need.value}",
     ),

@@ -7,7 +7,6 @@ import pytest
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
-from bot.vocabulary import HOUR
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
 long = pytest.mark.long
@@ -28,7 +27,6 @@ def test_failed_signing_pauses_the_profile_and_costs_money_but_no_attempt() -> N
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=5)
     harness.end(harness.job(), Ending.SIGNING, seconds=1, dollars=2)
-    harness.wait(HOUR)
     assert "could not be signed" in harness.next().message
     row = harness.listing().runs[0]
     assert (row.ending, row.exact_ending) == (Ending.PUSH_FAILED, "signing")

@@ -96,7 +96,6 @@ def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
     assert "quota" in harness.next().message
     harness.wait(30 * MINUTE)
     harness.end(harness.job(), Ending.SIGN_IN, seconds=1)
-    harness.wait(60 * MINUTE)
     assert "not signed in" in harness.next().message
 
     harness.run(harness.request(grant_of(PROFILE), runs.Set(PROFILE, paused=False)))

@@ -1,7 +1,7 @@
 """Which issue a slot gets next, and why it gets none."""
 
 from collections import Counter
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from functools import cache, cached_property
 
 from bot.api.caller import Caller
@@ -15,7 +15,7 @@ from bot.features.claims.tools.screening import HIDDEN
 from bot.messaging.events.formats import timestamp
 from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
+from bot.state.feature_tables.attempts import AGENT_RUNS, Attempt, Need, need_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.text.skills import label_digest
 from bot.vocabulary import Instant, IssueId, RepoId
@@ -34,8 +34,16 @@ ADVICE = {
     "running": "still running",
     Obstacle.BACKOFF: "in a repository where this machine just failed "
     "(next try at {retry}; `ecos run resume {profile}` tries now)",
+    Obstacle.BASE: "in a repository whose base branch fails its set-up or tests "
+    "(they run again after each new commit; `ecos run ISSUE` starts the fix)",
     Obstacle.SLOTS_PER_REPOSITORY: "at the limit slots_per_repository",
     Obstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
+}
+_PAUSE_CAUSES = {
+    Ending.AGENT_FAILED: "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key.",
+    Ending.SIGN_IN: "{name} is not signed in. Sign it in.",
+    Ending.QUOTA: "{name} has used up its quota, and is paused.",
+    Ending.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
 }
 
 
@@ -52,7 +60,9 @@ class Choice:
         self._running = {booking.item for booking in bookings(self._state)}
         self._obstacle_at = cache(self._obstacle)
         self.plan = caller.item(asked.plan) if asked.plan else None
-        self._wanted = Selection(None if caller.works == caller.sees else caller.works)
+        self.issue = caller.item(asked.issue) if asked.issue else None
+        repos = None if caller.works == caller.sees else caller.works
+        self._wanted = Selection(repos, only=self.issue)
         self.skills = tuple(sorted(map(label_digest, asked.skills)))
         self._named = {*skill_names(self._state), *self.skills}
         self.declared = settings_of(asked.limits)
@@ -60,7 +70,7 @@ class Choice:
         self.closed = _closed(self.budget) if "open_pull_requests" in self.budget.limits else 0
 
     def best(self, tried: Collection[IssueId]) -> IssueId | None:
-        """An issue that keeps failing for a fault of the machine comes last: the fault may be in its branch."""
+        """Return the next issue. One that showed a fault comes last, since it may be the cause."""
         if self.budget.obstacle(self._runner):
             return None
         failing: dict[IssueId, Instant] = {}
@@ -70,15 +80,20 @@ class Choice:
             if item in tried or self.why_not(item):
                 return True
             last = runs[item].attempts[-2:] if item in runs else ()
-            if sum(one.ending in MACHINE_FAULTS for one in last) == 2 and not barrier(item):
+            if self._showed_fault(last) and not barrier(item):
                 failing[item] = last[-1].began
             return item in failing
 
         best = self._backlog.best(self._caller, self.plan, self._wanted, skip)
         return best.item if best else min(failing, key=failing.__getitem__, default=None)
 
+    def _showed_fault(self, last_two: Sequence[Attempt]) -> bool:
+        if self.budget.account.pause and last_two and last_two[-1].ending is Ending.AGENT_FAILED:
+            return True
+        return sum(attempt.ending in MACHINE_FAULTS for attempt in last_two) == 2
+
     def _obstacle(self, repo: RepoId, turn: bool) -> Obstacle | None:
-        return self.budget.obstacle_at(self._runner, repo, None if turn else self.closed)
+        return self.budget.obstacle_at(repo, None if turn else self.closed)
 
     @cached_property
     def _repairs(self) -> list[IssueId]:
@@ -89,6 +104,8 @@ class Choice:
         state, turn = self._state, item in self._repairs
         if obstacle := self._obstacle_at(item.repo, turn):
             return obstacle
+        if wait := self.budget.find_wait(self._runner, item, is_named=item == self.issue):
+            return wait
         if need_of(item, state):
             return "stopped"
         if item in self._running:
@@ -125,6 +142,8 @@ class Choice:
         )
         items = (*self._repairs, *(rank.item for rank in found.ready))
         reasons = Counter(ADVICE.get(self._reason(item, barrier(item))) for item in items)
+        if any(self.why_not(item) is Obstacle.PAUSED for item in items):
+            return Obstacle.PAUSED.value, _explained(Obstacle.PAUSED, self.budget, "")
         held = found.having(Status.ON_HOLD)
         stopped = sum(need_of(item, self._state) is Need.STOPPED for item in held)
         reasons += Counter({ADVICE["stopped"]: stopped})
@@ -142,7 +161,10 @@ class Choice:
             if counts.get(key)
         ]
         empty = "the plan has no open work" if self.plan else "no issue is open"
-        reason = Obstacle.BACKOFF.value if ADVICE[Obstacle.BACKOFF] in reasons else "nothing-ready"
+        if self.issue:
+            empty = f"{caller.name(self.issue)} is closed, or is no work for an agent"
+        waits = ADVICE[Obstacle.BACKOFF] in reasons or ADVICE[Obstacle.BASE] in reasons
+        reason = Obstacle.BACKOFF.value if waits else "nothing-ready"
         return reason, f"Nothing can start: {', '.join(parts) or empty}."
 
 
@@ -158,12 +180,11 @@ def _closed(budget: Budget) -> int:
 
 def _explained(obstacle: Obstacle, budget: Budget, retry: str) -> str:
     name, pause = budget.profile, budget.pause
-    if pause and pause.until:
-        return f"{name} has used up its quota, and is paused until {timestamp(pause.until)}."
-    if pause and pause.cause is Ending.SIGN_IN:
-        return f"{name} is not signed in. Sign in, then run `ecos run resume {name}`."
-    if pause and pause.cause is Ending.SIGNING:
-        return f"A commit of {name} could not be signed. Unlock your signing key, then run `ecos run resume {name}`."
+    if obstacle is not Obstacle.PAUSED:
+        pause = None
+    if pause and pause.cause and pause.until:
+        cause = _PAUSE_CAUSES[pause.cause].format(name=name)
+        return f"{cause} The next try is at {timestamp(pause.until)[:19]}Z; `ecos run resume {name}` tries now."
     if pause and budget.account.pause != pause:
         return f"{name} has the capacity 0 in the roster: see `ecos team`."
     if pause:

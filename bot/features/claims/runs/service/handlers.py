@@ -11,8 +11,9 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs import rules
+from bot.features.claims.runs.arguments import NEEDS
 from bot.features.claims.runs.branches import is_runners
-from bot.features.claims.runs.facts import BeatCalled, EndCalled, LimitsCalled
+from bot.features.claims.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service import listing
 from bot.features.claims.runs.service.pulls import branch_of
@@ -62,6 +63,11 @@ class RunService:
         if agent_named(_name(asked.profile), caller.state) is None:
             await self._calls.decide(AgentChanged(asked.profile, Agent(asked.profile)))
         return asked.profile
+
+    async def is_plan(self, caller: Caller, asked: types.IsPlan) -> bool:
+        """A runner asks once, so that a plan whose parts are removed never becomes its work."""
+        item, work = caller.item(asked.item), caller.work()
+        return item in work.masters or bool(work.parts(item))
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         slot = await _agent(caller, asked.profile, f"{asked.runner}-{asked.slot}")
@@ -146,6 +152,7 @@ class RunService:
             cost_of(asked.dollars),
             IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
             broke_off=asked.broke_off,
+            given_back=_find_attempts(caller, asked.give_back),
         )
         self._report(Report(item, call.token, call.time, call.cost, asked.output))
         need = rules.need_after(
@@ -156,10 +163,19 @@ class RunService:
             replace(call, need=need, question=texts[0].id if texts else None), *texts
         )
         if need and need_of(item, caller.state):
-            return types.EndResult(f"It waits for a person: {need.value}.", asked=True)
+            return types.EndResult(f"It waits for a person: {NEEDS[need]}.", asked=True)
         return types.EndResult(
             "It is in review." if ending is Ending.PULL_REQUEST else "It is given back."
         )
+
+    async def note_base(self, caller: Caller, asked: types.BaseReport) -> bool:
+        """Record how the base of a waiting repository did. Returns whether the repository still waits."""
+        caller = await _agent(caller, asked.profile)
+        repo = await caller.access.repository(caller.grant, asked.repository)
+        failure = Ending(asked.failure) if asked.failure else None
+        await self._calls.decide(BaseCalled(caller.holder.agent, asked.runner, repo, failure))
+        budget = budget_of(caller.holder.agent, caller.state, caller.ports.now())
+        return budget.find_backoff(asked.runner, repo) is not None
 
     async def _charge_late(self, caller: Caller, asked: types.End) -> None:
         """A runner that was taken to be gone may come back, as a laptop does after sleep."""
@@ -181,6 +197,18 @@ class RunService:
             )
         await self._calls.decide(call)
         return listing.profile_row(caller, profile, self._starter.declared.get(profile))
+
+
+def _find_attempts(caller: Caller, tokens: tuple[int, ...]) -> tuple[tuple[IssueId, Index], ...]:
+    """Find the issue of each of the caller's attempts that has one of ``tokens``."""
+    runs = AGENT_RUNS.of(caller.state).items() if tokens else ()
+    found = (
+        (item, attempt.token)
+        for item, run in runs
+        for attempt in run.attempts
+        if attempt.token in tokens and attempt.profile == caller.holder.agent
+    )
+    return tuple(sorted(found))
 
 
 def _name(profile: str) -> str:

@@ -23,7 +23,12 @@ from bot.state.feature_tables.attempts import (
 from bot.vocabulary import IssueId
 from bot.work.status import is_workable
 
-_NEAREST_ENDINGS = {Ending.REFUSED: Ending.TESTS_FAILED, Ending.SIGNING: Ending.PUSH_FAILED}
+_NEAREST_ENDINGS = {
+    Ending.REFUSED: Ending.TESTS_FAILED,
+    Ending.SIGNING: Ending.PUSH_FAILED,
+    Ending.AGENT_FAILED: Ending.CRASHED,
+    Ending.BASE_FAILED: Ending.TESTS_FAILED,
+}
 """Older runners cannot read a listing with an ending that they do not know."""
 
 

@@ -20,9 +20,12 @@ AWAITED_LOOKS = 4
 """For so many looks, ``--once`` waits for the answer."""
 
 
-async def branch_of(caller: Caller, pull: IssueId) -> str:
-    """Raises Outage."""
-    branch = branch_in(await shown(caller.access.github.send, pull, caller.state), pull)
+async def branch_of(caller: Caller, pull: IssueId, *, must_be_open: bool = False) -> str:
+    """Ask GitHub for the branch of ``pull``. Raises Outage."""
+    found = await shown(caller.access.github.send, pull, caller.state)
+    if must_be_open and found and found.state == "closed":  # The next poll will tell.
+        raise Outage(f"{caller.name(pull)} was just merged or closed")
+    branch = branch_in(found, pull)
     if branch is None:
         raise Outage(f"GitHub does not show {caller.name(pull)} at present")
     return branch

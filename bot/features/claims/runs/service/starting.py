@@ -27,6 +27,7 @@ from bot.features.claims.tools.repairs import repairable
 from bot.features.claims.tools.waiting import PAUSE
 from bot.frozen import replace
 from bot.messaging.tokens import Grants, digest_of, new_token
+from bot.record.clients import BASE_FAULTS
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -113,20 +114,26 @@ class Starter:
     ) -> types.NextResult:
         slots, profile = self._slots(caller, asked), caller.holder.agent
         if job is not None:
-            return types.NextResult(slots=slots, job=job)
+            waiting = _list_waiting_repositories(caller, asked.runner)
+            return types.NextResult(slots=slots, job=job, waiting=waiting)
         reason, message = "no-slot", f"{profile} has {slots} slots."
         if self._may_start(caller, asked):
             reason, message = await self._why_nothing(caller, asked)
         busy = account_of(profile, caller.state).running or self._starting[profile]
         looks = reason == "nothing-ready" or (
-            reason == "backoff" and not self._choice(caller, asked).budget.obstacle(asked.runner)
+            reason in ("backoff", "paused")
+            and not self._choice(caller, asked).budget.obstacle(asked.runner)
         )
         unsure = looks and bool(self.conflicts.next_look(caller))
         if looks and (unshown := self._passed_over(caller)):
             message = f"{message} {min(unshown.values())}, so its repair waits."
             unsure = True
         return types.NextResult(
-            slots=slots, reason=reason, message=message, more=bool(busy or unsure)
+            slots=slots,
+            reason=reason,
+            message=message,
+            more=bool(busy or unsure),
+            waiting=_list_waiting_repositories(caller, asked.runner),
         )
 
     def _passed_over(self, caller: Caller) -> dict[IssueId, str]:
@@ -137,9 +144,10 @@ class Starter:
     async def _offered(
         self, caller: Caller, item: IssueId, pull: IssueId | None
     ) -> types.Job | None:
-        """``None`` for a repair that GitHub does not answer for, so that other work goes on."""
+        """``None`` for a repair that GitHub does not answer for or has closed, so that other work goes on."""
         try:
-            return await self._described(caller, item, pull)
+            branch = await branch_of(caller, pull, must_be_open=True) if pull else None
+            return await self._described(caller, item, pull, branch)
         except Outage as outage:
             if pull is None:
                 raise
@@ -164,7 +172,8 @@ class Starter:
         pull = deciding_pull(item, caller.state)
         held = claim_of(booking, caller.state) and item.repo in caller.works
         if held and ((pull and not booking.turn) or await self._vouched(caller, item)):
-            job = await self._described(caller, item, pull.id if pull else None)
+            branch = await branch_of(caller, pull.id) if pull else None
+            job = await self._described(caller, item, pull.id if pull else None, branch)
             if booking.turn or pull is None or is_runners(job.branch or "", item):
                 secret, time = new_token(), time_until_lost(booking, now)
                 await self._calls.decide(
@@ -218,6 +227,9 @@ class Starter:
             claiming, caller.work()
         ):
             return None
+        budget = budget_of(caller.holder.agent, caller.state, caller.ports.now())
+        if call.plan == item and budget.find_backoff(asked.runner, item.repo):
+            job = replace_struct(job, despite_base=True)
         await self._calls.decide(replace(call, digest=digest_of(secret)), *texts)
         return self._job(caller, job, secret)
 
@@ -229,12 +241,16 @@ class Starter:
         need = choice.budget.need(run, turn=pull is not None)
         texts = question_for(self._calls, caller, item, need)
         call = StartCalled(item, caller.holder, asked.runner, choice.declared, lasting, "", pull)
-        call = replace(call, closed=choice.closed, plan=choice.plan, skills=choice.skills)
+        call = replace(
+            call, closed=choice.closed, plan=choice.issue or choice.plan, skills=choice.skills
+        )
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
-    async def _described(self, caller: Caller, item: IssueId, pull: IssueId | None) -> types.Job:
+    async def _described(
+        self, caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None
+    ) -> types.Job:
         """The job without what the log decides. A waived dependency is left out: it would hold the pull request."""
-        row, branch = await caller.titled(item), await branch_of(caller, pull) if pull else None
+        row = await caller.titled(item)
         work, state, name = caller.work(), caller.state, str(caller.name(item))
         needed = (
             str(caller.name(dependency.item))
@@ -287,6 +303,20 @@ class Starter:
                 job = _completed(state, offered, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
+
+
+def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.WaitingRepository, ...]:
+    state, now = caller.state, caller.ports.now()
+    return tuple(
+        types.WaitingRepository(
+            name=str(state.repositories[backoff.repo].snapshot.name),
+            faults=backoff.faults,
+            is_due=backoff.until <= now,
+        )
+        for backoff in account_of(caller.holder.agent, state).backoffs
+        if backoff.runner == runner and backoff.cause in BASE_FAULTS and backoff.is_in_force(now)
+        if backoff.repo in caller.works and backoff.repo in state.repositories
+    )
 
 
 def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | None:

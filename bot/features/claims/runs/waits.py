@@ -1,0 +1,73 @@
+"""How long a profile or a repository waits after a failure that was not the issue's. Pure."""
+
+from bot.frozen import replace
+from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, Ending
+from bot.state.feature_tables.attempts import Account, Backoff, Booking, Pause
+from bot.vocabulary import Duration, Instant, IssueId, RepoId
+
+FIRST_WAIT = Duration(60_000)
+LONGEST_WAIT = Duration(30 * 60_000)
+KEPT_BACKOFFS = 200
+_AGENT_WORKS = frozenset(
+    {
+        *(Ending.PULL_REQUEST, Ending.TESTS_FAILED, Ending.BASE_FAILED, Ending.REFUSED),
+        *(Ending.WORKFLOW_FILES, Ending.FOREIGN_COMMITS, Ending.ASKED),
+    }
+)
+"""The endings that show that a profile's fault is over."""
+
+
+def compute_next_try(earlier_faults: int, now: Instant) -> Instant:
+    """Return the end of a wait that doubles with each fault in a row."""
+    return Instant(now + min(FIRST_WAIT << min(earlier_faults, 10), LONGEST_WAIT))
+
+
+def update_pause(pause: Pause | None, item: IssueId, ending: Ending, now: Instant) -> Pause | None:
+    """Return the profile's pause after an attempt at ``item`` has ended."""
+    if pause == Pause():  # A person's pause stays theirs.
+        return pause
+    is_in_force = pause is not None and pause.is_in_force(now)
+    if pause is not None and is_in_force and pause.only is None:
+        return pause  # The attempt began before the pause.
+    if ending not in PROFILE_FAULTS:
+        return None if ending in _AGENT_WORKS else pause
+    faults = pause.faults if pause else 0
+    if is_in_force:
+        faults -= 1  # A second issue only confirms the fault.
+    until = Instant(now + LONGEST_WAIT) if ending is Ending.QUOTA else compute_next_try(faults, now)
+    is_alone = ending is Ending.AGENT_FAILED and (pause is None or pause.only == item)
+    return Pause(ending, until, faults + 1, only=item if is_alone else None)
+
+
+def update_backoffs(
+    account: Account, booking: Booking, ending: Ending, now: Instant
+) -> tuple[Backoff, ...]:
+    """Return the profile's back-offs after the attempt of ``booking`` has ended."""
+    own = [
+        backoff
+        for backoff in account.backoffs
+        if backoff.runner == booking.runner and backoff.repo in (None, booking.item.repo)
+    ]
+    if any(backoff.is_in_force(now) for backoff in own):
+        return account.backoffs  # The attempt began before it, or a person asked for it.
+    others = tuple(backoff for backoff in account.backoffs if backoff not in own)
+    if ending not in MACHINE_FAULTS:
+        return others
+    faults = max((backoff.faults for backoff in own), default=0)
+    repo = None if ending is Ending.NO_PROGRAM else booking.item.repo
+    new = Backoff(booking.runner, repo, ending, faults + 1, compute_next_try(faults, now))
+    return (*others, new)[-KEPT_BACKOFFS:]
+
+
+def apply_base_result(
+    account: Account, runner: str, repo: RepoId, failure: Ending | None, now: Instant
+) -> tuple[Backoff, ...]:
+    """Return the profile's back-offs after ``runner`` has tried the base of ``repo`` again."""
+    backoffs = []
+    for backoff in account.backoffs:
+        if (backoff.runner, backoff.repo) != (runner, repo) or backoff.cause not in BASE_FAULTS:
+            backoffs.append(backoff)
+        elif failure is not None:
+            until = compute_next_try(backoff.faults, now)
+            backoffs.append(replace(backoff, cause=failure, faults=backoff.faults + 1, until=until))
+    return tuple(backoffs)

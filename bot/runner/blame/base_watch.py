@@ -1,0 +1,96 @@
+"""Tries the base of each waiting repository again, and tells the bot when it is fixed."""
+
+import asyncio
+import time
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from math import inf
+
+from bot.errors import Outage
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import BASE
+from bot.runner.agents.launch import CannotStart
+from bot.runner.blame.base import try_base
+from bot.runner.git.base_copy import Base
+from bot.runner.git.clone import ORIGIN
+from bot.runner.parts import Event, Parts
+from bot.vocabulary import RepoName
+
+FETCH_SECONDS = 5
+"""The shortest time between two looks for a new commit."""
+
+
+@dataclass(slots=True)
+class _Watched:
+    base: Base
+    """As it failed last."""
+    faults: int = 0
+    """The bot's count at the last try, so that each wait that ends leads to one try."""
+    fetched: float = -inf
+
+
+class BaseWatch:
+    """All slots of a runner share it. A new runner tries each base at once, since its profile may have changed."""
+
+    def __init__(self, parts: Parts, runner: str) -> None:
+        self._parts = parts
+        self._runner = runner
+        self._watched: dict[str, _Watched] = {}
+        self._turn = asyncio.Lock()
+
+    @property
+    def is_busy(self) -> bool:
+        return self._turn.locked()
+
+    def note_failure(self, base: Base) -> None:
+        """Remember that an attempt has just seen ``base`` fail."""
+        self._watched[base.repository] = _Watched(base)
+
+    async def try_again(self, waiting: Iterable[runs.WaitingRepository]) -> bool:
+        """Try each base that is due or has a new commit. Returns whether one passes now."""
+        if self.is_busy:
+            return False
+        has_passed = False
+        async with self._turn:
+            for repository in waiting:
+                try:
+                    has_passed |= await self._try_if_due(repository)
+                except (Outage, OSError, CannotStart):
+                    continue  # The repository still waits, and the next round tries again.
+        return has_passed
+
+    async def _try_if_due(self, repository: runs.WaitingRepository) -> bool:
+        name = repository.name
+        if name not in self._watched:
+            remote = await self._parts.pulls.remote(RepoName(*name.split("/")))
+            self.note_failure(Base(name, remote, remote.default_branch, commit=""))
+        watched = self._watched[name]
+        if time.monotonic() < watched.fetched + FETCH_SECONDS:
+            return False
+        watched.fetched = time.monotonic()
+        base = await self._fetch_newest(watched.base)
+        is_due = repository.is_due and repository.faults != watched.faults
+        if base == watched.base and not is_due:
+            return False
+        has_passed = await self._try_and_report(base)
+        watched.base = base
+        watched.faults = repository.faults
+        return has_passed
+
+    async def _fetch_newest(self, base: Base) -> Base:
+        """Return ``base`` as GitHub has it now. The default branch stands in for one that was deleted."""
+        refs = await self._parts.workspaces.get_clone(base.remote).fetch(base.remote, base.branch)
+        branch = base.branch if ORIGIN + base.branch in refs else base.remote.default_branch
+        return replace(base, branch=branch, commit=refs[ORIGIN + branch])
+
+    async def _try_and_report(self, base: Base) -> bool:
+        parts, name = self._parts, base.repository
+        log = parts.folder.base(name).log
+        found = await try_base(parts, base, log, with_tests=not parts.profile.tests_first)
+        stage = found.stage if found else None
+        await parts.bot.call(BASE, runs.BaseReport(parts.profile.name, self._runner, name, stage))
+        detail = f"{name} no longer waits: {base.branch} passes."
+        if found:
+            detail = f"{name} still waits: on {base.branch}, {found.failure.ending}. Its output is in {log}"
+        parts.report(Event(event="notice", detail=detail))
+        return found is None

@@ -1,0 +1,20 @@
+"""How an attempt has ended."""
+
+from typing import NamedTuple
+
+from bot.record.clients import Ending
+from bot.runner.git.base_copy import Base
+
+
+class Result(NamedTuple):
+    ending: Ending
+    detail: str
+    output: str = ""
+    """Of the set-up or test command, for the next prompt."""
+    pull_request: int | None = None
+    broke_off: bool = False
+    """What was pushed answers no request for changes."""
+    give_back: tuple[int, ...] = ()
+    """The tokens of the attempts that failed for the same fault of the profile."""
+    base: Base | None = None
+    """The base on which set-up or tests have failed."""

@@ -1,0 +1,123 @@
+"""A fault of the profile or of the base makes work wait, uses no attempt of an issue, and ends by itself."""
+
+import pytest
+
+from bot.features.claims.runs import arguments as runs
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
+
+
+def count_attempts(harness):
+    return [row.attempts for row in harness.listing().runs]
+
+
+def report_base(harness, failure):
+    return harness.ask(runs.BaseReport(PROFILE, "laptop", "gerivdb/WAZAA", failure))
+
+
+def test_outage_gives_attempts_back_and_keeps_their_cost():
+    harness = RunHarness()
+    first = harness.job()
+    harness.end(first, Ending.CRASHED, seconds=60, dollars=1)
+    second = harness.job()
+    tokens = (first.token, first.token, second.token)
+    harness.end(second, Ending.AGENT_FAILED, seconds=60, dollars=1, give_back=tokens)
+
+    (row,) = harness.listing().runs
+    assert (row.attempts, row.seconds, row.dollars) == (0, 120, 2)
+    assert (row.ending, row.exact_ending) == (Ending.CRASHED, "agent-failed")
+    assert harness.next().reason == "paused"
+    assert harness.listing().profiles[0].paused == "agent-failed"
+
+
+def test_attempt_that_was_refused_for_its_content_is_not_given_back():
+    harness = RunHarness()
+    first = harness.job()
+    harness.end(first, Ending.REFUSED)
+    harness.end(harness.job(), Ending.AGENT_FAILED, give_back=(first.token,))
+    assert count_attempts(harness) == [1]
+
+
+def test_one_failing_issue_lets_another_start_and_two_pause_the_profile():
+    harness = RunHarness(3)
+    first = harness.job()
+    harness.end(first, Ending.AGENT_FAILED)
+    second = harness.job()
+    assert second.item != first.item
+    harness.end(second, Ending.AGENT_FAILED)
+    assert "fails even on a trivial task" in harness.next().message
+
+    harness.wait(MINUTE)
+    third = harness.job()
+    assert third.item not in (first.item, second.item)
+    harness.deliver(third)
+    assert harness.job().item == first.item
+    assert harness.listing().profiles[0].paused is None
+
+
+@pytest.mark.parametrize("ending", [Ending.AGENT_FAILED, Ending.SIGN_IN])
+def test_profile_is_tried_again_with_growing_waits(ending):
+    harness = RunHarness()
+    minutes = []
+    for minute in range(17):
+        if job := harness.next().job:
+            minutes.append(minute)
+            harness.end(job, ending)
+        harness.wait(MINUTE)
+    assert minutes == [0, 1, 3, 7, 15]
+
+
+def test_tries_during_an_outage_stay_within_the_days_attempts():
+    harness = RunHarness()
+    harness.limit(daily_attempts=1)
+    harness.end(harness.job(), Ending.AGENT_FAILED)
+    harness.wait(2 * MINUTE)
+    assert harness.next().reason == "daily_attempts"
+
+
+def test_failing_base_holds_its_repository_until_the_runner_reports_a_pass():
+    harness = RunHarness(2)
+    harness.end(harness.job(), Ending.BASE_FAILED)
+    assert not harness.next().waiting[0].is_due
+    harness.wait(MINUTE)
+    answer = harness.next()
+    assert (answer.job, answer.reason, answer.waiting[0].is_due) == (None, "backoff", True)
+
+    assert report_base(harness, "base-failed")
+    harness.wait(MINUTE)
+    assert not harness.next().waiting[0].is_due
+    assert not report_base(harness, None)
+    assert count_attempts(harness) == [0]
+    assert not harness.job().despite_base
+
+
+def test_person_can_start_one_issue_on_a_failing_base():
+    harness = RunHarness(2)
+    harness.end(harness.job(), Ending.BASE_FAILED)
+    job = harness.job(plan=None, issue=harness.issues[1])
+    assert (job.item, job.despite_base) == (f"gerivdb/{harness.issues[1]}", True)
+    assert harness.next(2, plan=None, issue=harness.issues[1]).job is None
+    harness.deliver(job)
+    assert harness.next().job is None
+
+
+def test_requested_repair_starts_once_on_a_failing_base():
+    harness = RunHarness(2)
+    harness.deliver(harness.job())
+    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    harness.wait(1_000)
+    repair = harness.job()
+    assert repair.pull_request == NUMBER
+    harness.end(repair, Ending.BASE_FAILED)
+    assert harness.next().job is None
+
+
+def test_repair_of_a_pull_request_that_was_just_closed_does_not_start():
+    harness = start_polling()
+    harness.deliver(harness.job())
+    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    harness.act(acts.CloseIssue("anna", WAZAA, NUMBER))
+    assert "was just merged or closed" in harness.next().message

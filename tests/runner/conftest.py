@@ -1,0 +1,3 @@
+from tests.runner.machine import machine
+
+__all__ = ["machine"]

@@ -1,0 +1,91 @@
+"""A runner's machine whose attempts run in the test's process, which keeps them quick."""
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import aclosing
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import pytest
+
+from bot.api.rpc.caller import Address
+from bot.cli.client import remote
+from bot.config.user_token import user_auth
+from bot.errors import Outage
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import ENROLL, NEXT
+from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
+from bot.runner.agents.profiles import Profile
+from bot.runner.attempt import Attempt
+from bot.runner.connection import Connection
+from bot.runner.folder import Folder
+from bot.runner.git.workspace import Workspaces
+from bot.runner.github import RunnerGitHub
+from bot.runner.parts import Parts
+from bot.runner.pulls import Pulls
+from bot.runner.slots import Runner
+from bot.vocabulary import Duration
+
+
+@dataclass
+class Machine:
+    """A runner's machine, with one ready issue."""
+
+    lab: Lab
+    parts: Parts
+    offline: asyncio.Event
+
+    async def claim_issue(self, agent: str, test: str = "true") -> Attempt:
+        """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
+        request = runs.Next(PROFILE, "laptop", limits=runs.Limits(dollars=2))
+        job = (await self.parts.bot.call(NEXT, request)).job
+        assert job
+        command = ("sh", "-c", agent, "{dollars}")
+        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
+        return Attempt(replace(self.parts, profile=profile), 1, job, lambda _: None)
+
+    def configure(self, **keys):
+        self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
+
+    async def run_once(self, agent, test="true", issue=None, **limits):
+        """Run two shell scripts as ``ecos run --once`` does, and return the endings."""
+        await self.lab.stage.rest()
+        self.configure(command=("sh", "-c", agent), test=(("sh", "-c", test),))
+        events = []
+        request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.Limits(**limits))
+        await Runner(replace(self.parts, report=events.append), request, once=True).run()
+        await self.lab.stage.rest()
+        return [event.ending for event in events if event.ending]
+
+
+@pytest.fixture
+async def machine(tmp_path: Path) -> AsyncIterator[Machine]:
+    async with run_lab(tmp_path, shop("api", "web", policy={"trust": []})) as lab:
+        lab.open("api", "Add a table")
+        await lab.stage.rest()
+        environment = lab.environment()
+        offline = asyncio.Event()
+
+        def find_bot() -> Address:
+            if offline.is_set():
+                raise Outage("no bot runs")
+            return remote.address(environment)
+
+        bot = Connection(find_bot, Duration(60_000))
+        api_url = lab.stage.box.api_url
+        auth = user_auth("127.0.0.1", environment, lambda _: None, "a test")
+        async with aclosing(bot), RunnerGitHub(api_url, auth) as github:
+            await bot.call(ENROLL, runs.Enroll(PROFILE))
+            folder = Folder(tmp_path / "runner")
+            pulls = Pulls(github, api_url, lambda: TOKEN)
+            parts = Parts(
+                profile=Profile(PROFILE),
+                bot=bot,
+                folder=folder,
+                pulls=pulls,
+                workspaces=Workspaces(folder.work, pulls, environment),
+                environment=environment,
+                report=lambda _: None,
+            )
+            with folder.named(PROFILE):
+                yield Machine(lab, parts, offline)

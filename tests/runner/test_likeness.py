@@ -1,0 +1,53 @@
+"""Failures are compared by their output, without a list of phrases."""
+
+from pathlib import Path
+
+import pytest
+
+from bot.runner.agents import launch, supervise
+from bot.runner.agents.profiles import Profile
+from bot.runner.blame.likeness import (
+    describe_agent_failure,
+    describe_failure,
+    is_contained,
+    is_same_error,
+)
+
+
+def describe(function, output, folder, code=1):
+    root = Path("/state", folder)
+    job = launch.Job(Profile("a"), "acme/api", root, root, root / "files", root, {})
+    text = f"--- the program: run {root}\n" + output.replace("HERE", str(root))
+    return function(supervise.Ending("crashed", f"exited with code {code}", text), job)
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_same"),
+    [
+        ("", "", True),
+        ("401 status code (no body)", "401 status code (no body)", True),
+        ("Editing a.py\nTesting\n12:01:07 req_8f3ab2c9d1e0: 502", "12:09:55 req_c01d7e55aa42: 503", True),
+        ("connect ECONNREFUSED 127.0.0.1:4000\nBye", "Bye\nconnect ECONNREFUSED 127.0.0.1:4000", True),
+        ("I cannot prove this theorem", "KeyError: 'title'", False),
+        ("I cannot prove this theorem", "", False),
+    ],
+)  # fmt: skip
+def test_agents_fail_alike_if_their_last_words_are_similar(first, second, is_same):
+    first = describe(describe_agent_failure, first, "12")
+    assert is_same_error(first, describe(describe_agent_failure, second, "trial")) == is_same
+    assert not is_same_error(first, describe(describe_agent_failure, second, "trial", code=2))
+
+
+@pytest.mark.parametrize(
+    ("on_work", "is_the_bases"),
+    [
+        ("FAILED HERE/test_a.py::test_leap\n1 failed, 31 passed in 0.52s", True),
+        ("FAILED HERE/test_a.py::test_leap\nFAILED HERE/test_a.py::test_new\n2 failed, 30 passed in 1.0s", True),
+        ("FAILED HERE/test_a.py::test_new\n1 failed, 31 passed in 0.52s", False),
+        ("", False),
+    ],
+)  # fmt: skip
+def test_work_shows_the_failure_of_the_base_only_with_its_lines(on_work, is_the_bases):
+    output = "FAILED HERE/test_a.py::test_leap\n1 failed, 30 passed in 0.47s"
+    on_base = describe(describe_failure, output, "base")
+    assert is_contained(on_base, describe(describe_failure, on_work, "12")) == is_the_bases
