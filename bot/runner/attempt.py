@@ -1,6 +1,6 @@
 """One attempt, from its claim to its pull request: prepare, run the agent, judge, push.
 
-Beats renew the claim meanwhile. Each stage is saved when it begins, so that a killed runner goes on from there.
+``claim.py`` renews the claim meanwhile. Each stage is saved when it begins, so that a killed runner goes on from there.
 """
 
 import asyncio
@@ -13,13 +13,13 @@ from typing import Any
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import CONTEXT
 from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import BEAT, END
 from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.log import add_to_log, end_of
+from bot.runner.agents.log import add_to_log
 from bot.runner.blame.owner import Blame
 from bot.runner.blame.trial import prepare_trial
+from bot.runner.claim import Claim
 from bot.runner.delivery import Evidence, deliver, forget_summary, write_commit_message
 from bot.runner.folder import Saved, Stage
 from bot.runner.git.author import SigningFailed
@@ -34,13 +34,8 @@ from bot.runner.git.workspace import (
 from bot.runner.parts import Event, Parts
 from bot.runner.prompt import Entry
 from bot.runner.result import Result
-from bot.system.tasks import cancel, wait_for
+from bot.system.tasks import cancel
 
-BEAT_SECONDS = 2.0
-CLAIM_SECONDS = 300
-"""A claim expires so long after the last beat that the bot has stored, which may be a fifth of this old."""
-UNRENEWED = 0.7
-"""The part of that time without an answer after which the agent is stopped. A last beat and its end need the rest."""
 GRACE_SECONDS = 20
 """For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
 PUSHES = 3
@@ -69,163 +64,38 @@ _FAULTS: dict[Stage, Ending] = {
 """For an error of git, GitHub or the disk. One while judging uses an attempt: the agent may have caused it."""
 
 
-def _used(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
-    """Seconds and dollars, before this runner took the attempt. The bot does not store each beat."""
-    if saved.token != job.token:
-        return job.seconds, job.dollars
-    dollars = None if saved.dollars is None else max(job.dollars or 0, saved.dollars)
-    unsaved = BEAT_SECONDS if saved.stage == "agent" else 0  # so even the shortest run is charged
-    return max(job.seconds, saved.seconds + unsaved), dollars
-
-
 class Attempt:
-    """``activity``, ``progress`` and ``began`` are for the table. ``resize`` hears how many slots the bot wants."""
+    """Runs the stages of one attempt. ``resize`` hears how many slots the bot wants."""
 
     def __init__(
         self, parts: Parts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
     ) -> None:
-        self.job, self.activity, self.began = job, "preparing", time.monotonic()
-        self.progress = supervise.Progress(self._started)
-        self._resize = resize
-        self._secrets = parts.secrets(job)
-        self._blame = Blame(parts, job)
-        self._parts, self._slot, self._files = parts, slot, parts.folder.issue(job.item)
-        self._seconds_before, self._dollars_before = _used(job, self._files.read())
-        self._stage: Stage = "prepare"
-        self._ran = self._publishing = False
-        self._kept_in = ""
-        """The workspace, once it may have unpublished work."""
-        self._beat_now = asyncio.Event()
-        self._stop: asyncio.Future[Result] = asyncio.get_running_loop().create_future()
-
-    @property
-    def seconds(self) -> float:
-        """Above 0 once an agent has started, so that even a silent one is charged."""
-        own = max(self.progress.alive, 0.001 if self._ran else 0)
-        return self._seconds_before + own + self._blame.trial.alive
-
-    @property
-    def dollars(self) -> float | None:
-        """``None``: an agent ran, and has not said what it cost."""
-        if not self._ran:
-            return self._dollars_before
-        spent = self.progress.dollars
-        if spent is None:
-            return None
-        return spent + (self._dollars_before or 0) + (self._blame.trial.dollars or 0)
-
-    def stop(self, ending: Ending, detail: str) -> None:
-        """A push that has begun is finished, with its pull request."""
-        if not (self._stop.done() or self._publishing):
-            self._stop.set_result(Result(ending, detail))
+        self.job = job
+        self.began = time.monotonic()
+        self.claim = Claim(parts, slot, job, resize)
+        self._parts = parts
+        self._files = parts.folder.issue(job.item)
+        self._blame = Blame(parts, job, self.claim.trial)
 
     async def run(self) -> Result:
-        """Returns when no process is left. Call :meth:`end` then."""
-        self._report(Event(event="resumed" if self.job.resumed else "claimed"))
-        work, beats = asyncio.create_task(self._guarded()), asyncio.create_task(self._beats())
+        """Returns when no process is left. End the claim then."""
+        self.claim.report(Event(event="resumed" if self.job.resumed else "claimed"))
+        work, beats = (
+            asyncio.create_task(self._guarded()),
+            asyncio.create_task(self.claim.keep_renewing()),
+        )
         try:
-            ends: list[asyncio.Future[Any]] = [work, beats, self._stop]
+            ends: list[asyncio.Future[Any]] = [work, beats, self.claim.stopped]
             await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
             if beats.done():
                 beats.result()
-            if not work.done() and self._may_report_cost():
+            if not work.done() and self.claim.may_report_cost():
                 await asyncio.wait([work], timeout=GRACE_SECONDS)
         finally:
-            self.activity = "ending"
+            self.claim.activity = "ending"
             await cancel(work, beats, again=5)
-        result = self._stop.result() if work.cancelled() else work.result()
-        return self._stop.result() if self._stop.done() else result
-
-    async def end(self, result: Result) -> None:
-        """Tell the bot, which takes the issue back, or waits for its pull request."""
-        name, token, pull = self._parts.profile.name, self.job.token, result.pull_request
-        end = runs.End(
-            name,
-            token,
-            result.ending,
-            self.seconds,
-            self.dollars,
-            pull,
-            self._output(),
-            result.broke_off,
-            result.give_back,
-        )
-        answer = await self._parts.bot.insist(END, end)
-        detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
-        if self._kept_in and pull is None and self._kept_in not in detail:
-            detail += f". The work is kept in {self._kept_in}"
-        self._report(Event(event="ended", ending=result.ending, detail=detail))
-
-    def _output(self) -> str:
-        return self._secrets.mask(end_of(self._files.log, runs.OUTPUT_SIZE))
-
-    def _report(self, event: Event) -> None:
-        job = self.job
-        event = replace(event, detail=self._secrets.mask(event.detail))
-        self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
-
-    def _started(self) -> None:
-        self._ran = True
-        self._beat_now.set()  # the bot charges a lost runner only if it knows that the agent started
-        with suppress(
-            OSError
-        ):  # a closed output is no fault of the agent: the next report raises it
-            self._report(Event(event="started"))
-
-    def _may_report_cost(self) -> bool:
-        gave_back = self._stop.result().ending in (Ending.ASKED, Ending.BLOCKED)
-        return gave_back and self.dollars is None and self.job.dollars_left is not None
-
-    async def _beats(self) -> None:
-        renewed = time.monotonic()
-        while True:
-            with suppress(TimeoutError):
-                await wait_for(self._beat_now.wait(), BEAT_SECONDS)
-            self._beat_now.clear()
-            if self._stage == "agent":
-                with suppress(OSError):  # the next stage reports it
-                    self._save()
-            sent = time.monotonic()
-            try:
-                await wait_for(self._beat(), CLAIM_SECONDS / 20)
-                renewed = sent
-            except (Outage, TimeoutError):
-                if time.monotonic() - renewed > UNRENEWED * CLAIM_SECONDS:
-                    self.stop(Ending.STOPPED, "the claim could not be renewed")
-
-    async def _beat(self, *, insist: bool = False) -> None:
-        """An agent that has finished is judged, even if it ended at its limit."""
-        bot, progress = self._parts.bot, self.progress
-        beat = runs.Beat(
-            self._parts.profile.name,
-            self.job.token,
-            self.seconds,
-            self.dollars or None,
-            self._output(),
-            self._secrets.take_fingerprints() if self.job.takes_fingerprints else (),
-        )
-        alive, spent = progress.alive, progress.dollars or 0
-        answer = await (bot.insist if insist else bot.call)(BEAT, beat)
-        self._resize(answer.slots)
-        if not answer.stop:  # a person may have raised a limit
-            progress.most_seconds = answer.seconds_left and alive + answer.seconds_left
-            progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
-        if answer.stop and not (answer.stop is Ending.LIMIT and self._stage in ("judge", "push")):
-            self.stop(answer.stop, answer.message)
-
-    async def _check_claim(self) -> None:
-        await self._beat(insist=True)
-        if self._stop.done():
-            raise asyncio.CancelledError
-
-    def _begin(self, stage: Stage, activity: str) -> None:
-        self._stage, self.activity = stage, activity
-        self._save()
-
-    def _save(self) -> None:
-        dollars = None if self._stage == "agent" and not self._ran else self.dollars
-        saved = replace(self._files.read(), token=self.job.token, stage=self._stage)
-        self._files.write(replace(saved, seconds=self.seconds, dollars=dollars))
+        result = self.claim.stopped.result() if work.cancelled() else work.result()
+        return self.claim.stopped.result() if self.claim.stopped.done() else result
 
     async def _guarded(self) -> Result:
         """With the issue's lock: the attempt before this one may still be ending its processes."""
@@ -235,14 +105,14 @@ class Attempt:
             with closing(lock):
                 add_to_log(self._files.log, f"=== attempt {self.job.attempt}")
                 result = await self._outcome()
-                result = result._replace(detail=self._secrets.mask(result.detail))
+                result = result._replace(detail=self._parts.secrets(self.job).mask(result.detail))
                 with suppress(
                     OSError
                 ):  # it must not hide a pull request, and the next stage reports it
                     self._remember(result)
                 return result
         except OSError as error:
-            return Result(_FAULTS[self._stage], str(error))
+            return Result(_FAULTS[self.claim.stage], str(error))
 
     async def _outcome(self) -> Result:
         try:
@@ -251,13 +121,13 @@ class Attempt:
             ending = next(_ENDINGS[kind] for kind in _ENDINGS if isinstance(error, kind))
             return Result(ending, str(error))
         except Outage as error:
-            return Result(_FAULTS[self._stage], str(error))
+            return Result(_FAULTS[self.claim.stage], str(error))
 
     def _remember(self, result: Result) -> None:
         is_fault = result.ending in MACHINE_FAULTS or result.ending is Ending.SIGNING
         if is_fault or result.ending is Ending.REFUSED:
             add_to_log(self._files.log, result.detail)
-        held_up = is_fault and self._stage in ("judge", "push")
+        held_up = is_fault and self.claim.stage in ("judge", "push")
         if result.ending in NOT_STARTED | INTERRUPTIONS and not held_up:
             return
         failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
@@ -275,8 +145,8 @@ class Attempt:
             await supervise.end_leftovers(self._launch(workspace))
             await supervise.end_leftovers(prepare_trial(self._launch(workspace)))
             if was_judging:
-                self._stage = saved.stage
-            elif self.dollars is None and job.dollars_left is not None:
+                self.claim.stage = saved.stage
+            elif self.claim.dollars is None and job.dollars_left is not None:
                 return Result(Ending.CRASHED, "its runner was killed, and the cost is not known")
             unfinished = (
                 await self._assess(workspace) if saved.before and workspace.commit else None
@@ -315,7 +185,7 @@ class Attempt:
         conflicts = await workspace.prepare()
         if workspace.set_aside:
             detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside}"
-            self._report(Event(event="notice", detail=detail))
+            self.claim.report(Event(event="notice", detail=detail))
         if workspace.branch != branch:  # What earlier attempts did is not on the new branch.
             self._update(failure="", output="", broke_off=False)
         return conflicts
@@ -329,7 +199,7 @@ class Attempt:
         try:
             return await self._parts.bot.insist(CONTEXT, asked, self.job.issue_token)
         except (Misconfigured, UserMistake) as refusal:
-            await self._check_claim()
+            await self.claim.check()
             raise Outage(f"cannot read {self.job.item}: {refusal}") from None
 
     def _launch(self, workspace: Workspace) -> launch.Job:
@@ -339,7 +209,7 @@ class Attempt:
         """Run the set-up command, if there is one and it is due. Returns a result if it fails."""
         if not workspace.needs_setup or not self._parts.profile.setup_for(self.job.repository):
             return None
-        self.activity = "setting up"
+        self.claim.activity = "setting up"
         await workspace.begin_set_up()
         ended = await supervise.run_setup(self._launch(workspace))
         if ended.kind == "exited":
@@ -351,21 +221,21 @@ class Attempt:
 
     async def _work(self, workspace: Workspace, context: Entry, conflicts: Sequence[str]) -> Result:
         """Run the agent, then check, test and push its changes."""
-        await self._check_claim()  # Its beat brings the fingerprints before the agent's first call.
+        await self.claim.check()  # Its beat brings the fingerprints before the agent's first call.
         prompt = self._parts.prompt(self.job, context, conflicts)
         forget_summary(self._parts, self.job)
         before = workspace.commit
         self._update(before=before, error=_INTERRUPTED, unpushed_turn=None)
-        self._kept_in = str(workspace.path)
-        self._begin("agent", "working")
-        ended = await supervise.run_agent(self._launch(workspace), prompt, self.progress)
+        self.claim.kept_in = str(workspace.path)
+        self.claim.begin_stage("agent", "working")
+        ended = await supervise.run_agent(self._launch(workspace), prompt, self.claim.progress)
         self._update(error="" if ended.kind == "exited" else ended.detail)
-        if self._stop.done():
-            return self._stop.result()
+        if self.claim.stopped.done():
+            return self.claim.stopped.result()
         if ended.kind in _CUT_SHORT:
             return Result(_CUT_SHORT[ended.kind], ended.detail)
         if ended.kind != "silent":
-            self._begin("judge", "testing")
+            self.claim.begin_stage("judge", "testing")
         changes = await workspace.collect()
         did_work = changes.edited and changes.commit != before
         if fault := await self._blame_profile(workspace, ended, did_work=did_work):
@@ -373,7 +243,7 @@ class Attempt:
         if ended.kind == "silent":
             return Result(Ending.SILENT, ended.detail)
         if unfinished := await self._assess(workspace):
-            await self._check_claim()
+            await self.claim.check()
             return unfinished
         may_merge = ended.kind == "exited"
         result = await self._judge(workspace, context, changes, may_merge=may_merge)
@@ -386,8 +256,8 @@ class Attempt:
     ) -> Result | None:
         """Return a result if the agent has failed for a fault of its profile."""
         if not did_work:
-            await self._check_claim()  # It may have asked a question.
-        job, progress = self._launch(workspace), self.progress
+            await self.claim.check()  # It may have asked a question.
+        job, progress = self._launch(workspace), self.claim.progress
         if job.minutes is not None:
             job = replace(job, minutes=job.minutes - progress.alive / 60)
         if job.dollars is not None:
@@ -398,13 +268,15 @@ class Attempt:
                 0  # It did not reach its model, and must not be charged its whole allowance.
             )
         if fault:
-            self._kept_in = ""
+            self.claim.kept_in = ""
         return fault
 
     @property
     def _is_last(self) -> bool:
         """An agent that reports no cost is charged all that the issue has left."""
-        return self.job.is_last or (self.dollars is None and self.job.dollars_left is not None)
+        return self.job.is_last or (
+            self.claim.dollars is None and self.job.dollars_left is not None
+        )
 
     async def _assess(self, workspace: Workspace) -> Result | None:
         """Note whether the last agent left the work unfinished. Returns a result if the next attempt goes on with it.
@@ -437,14 +309,16 @@ class Attempt:
         """
         try:
             for _ in range(PUSHES):
-                self._begin("push" if passed_before else "judge", "testing")
+                self.claim.begin_stage("push" if passed_before else "judge", "testing")
                 changes = collected or await workspace.collect()
                 collected = None
-                self._kept_in = str(workspace.path) if changes.edited or changes.findings else ""
+                self.claim.kept_in = (
+                    str(workspace.path) if changes.edited or changes.findings else ""
+                )
                 workspace.refuse_findings(changes)
                 is_idle = bool(self.job.turn) and not (changes.edited or passed_before)
                 if not changes.files or (is_idle and not (may_merge and workspace.merges_base)):
-                    await self._check_claim()  # it may have asked a question
+                    await self.claim.check()  # it may have asked a question
                     return Result(Ending.NO_CHANGE, "nothing was changed")
                 if failure := await self._set_up(workspace):
                     return failure
@@ -454,8 +328,8 @@ class Attempt:
                 if result := await self._publish(workspace, changes, context, evidence):
                     return result._replace(broke_off=result.broke_off or is_idle)
         except Refused as refusal:
-            self._publishing = False
-            await self._check_claim()
+            self.claim.is_publishing = False
+            await self.claim.check()
             return Result(Ending.REFUSED, str(refusal))
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
 
@@ -474,7 +348,7 @@ class Attempt:
             ended = await supervise.run_tests(self._launch(workspace))
         if ended.kind == "exited":
             return None
-        await self._check_claim()
+        await self.claim.check()
         fault = await self._blame.judge_tests(workspace, ended)
         return fault or Result(Ending.TESTS_FAILED, ended.detail, ended.output)
 
@@ -482,11 +356,11 @@ class Attempt:
         self, workspace: Workspace, changes: Changes, context: Entry, evidence: Evidence
     ) -> Result | None:
         """Push, and open the pull request. Returns ``None`` if the branch has changed, so that the tests are stale."""
-        self._begin("push", "pushing")
-        await self._check_claim()
-        self._publishing = True  # From here on, stop() lets the push finish.
+        self.claim.begin_stage("push", "pushing")
+        await self.claim.check()
+        self.claim.is_publishing = True  # From here on, stop() lets the push finish.
         if not await workspace.publish(changes, write_commit_message(self._parts, self.job)):
-            self._publishing = False
+            self.claim.is_publishing = False
             return None
         pull = await deliver(self._parts, self.job, workspace, context, evidence)
         detail = f"{'opened' if pull.created else 'updated'} {self.job.repository}#{pull.number}"

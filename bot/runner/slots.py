@@ -10,8 +10,9 @@ from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED, Ending
-from bot.runner.attempt import CLAIM_SECONDS, Attempt
+from bot.runner.attempt import Attempt
 from bot.runner.blame.base_watch import BaseWatch
+from bot.runner.claim import CLAIM_SECONDS
 from bot.runner.parts import Event, Parts
 from bot.runner.result import Result
 from bot.system.tasks import cancel, wait_for
@@ -51,7 +52,7 @@ class Runner:
         """End the agents, keep their work, and give the issues back."""
         self._leaving.set()
         for attempt in filter(None, self.attempts.values()):
-            attempt.stop(_LEFT.ending, _LEFT.detail)
+            attempt.claim.stop(_LEFT.ending, _LEFT.detail)
 
     async def run(self) -> None:
         """Raises UserMistake or Misconfigured if the bot refuses the runner, once all agents have ended."""
@@ -141,7 +142,7 @@ class Runner:
             self.attempts[slot] = None
 
     async def _end(self, attempt: Attempt, result: Result) -> None:
-        ending = asyncio.create_task(attempt.end(result))
+        ending = asyncio.create_task(attempt.claim.end(result))
         leaving = asyncio.create_task(self._leaving.wait())
         try:
             await asyncio.wait([ending, leaving], return_when=asyncio.FIRST_COMPLETED)

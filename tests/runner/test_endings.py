@@ -95,7 +95,7 @@ async def test_an_agent_is_stopped_before_a_silent_bot_lets_its_claim_expire(lab
     lab.scripts.set(item, Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
     code = (
-        f"import runpy, bot.runner.attempt as a; a.CLAIM_SECONDS, a.BEAT_SECONDS = {lasting}, 0.2\n"
+        f"import runpy, bot.runner.claim as a; a.CLAIM_SECONDS, a.BEAT_SECONDS = {lasting}, 0.2\n"
         "runpy.run_module('bot', run_name='__main__')"
     )
     where = ("--profiles", profiles, "--folder", lab.folder / "runner", "--agent", PROFILE)
@@ -204,7 +204,7 @@ async def test_the_bot_hears_of_an_agent_before_the_first_regular_beat(lab: Lab)
     lab.scripts.set(lab.open("api", "Long"), Step(seconds=600))
     (profiles := lab.folder / "profiles.yml").write_text(json.dumps(lab.profiles), "utf-8")
     code = (
-        "import runpy, bot.runner.attempt as a; a.BEAT_SECONDS = 600\n"
+        "import runpy, bot.runner.claim as a; a.BEAT_SECONDS = 600\n"
         "runpy.run_module('bot', run_name='__main__')"
     )
     where = ("--profiles", profiles, "--folder", lab.folder / "runner", "--agent", PROFILE)

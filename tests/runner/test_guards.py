@@ -10,7 +10,7 @@ from bot.features.claims.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
-from bot.runner import attempt as attempts
+from bot.runner import claim
 from bot.vocabulary import RepoName
 from tests.runner.machine import Machine
 
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.anyio
 async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: Machine) -> None:
     report = '{"type": "result", "total_cost_usd": 0.5}'
     attempt = await machine.claim_issue(f"case $0 in 2|2.0*) echo '{report}';; esac")
-    await attempt.end(await attempt.run())
+    await attempt.claim.end(await attempt.run())
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0.5
 
 
@@ -29,13 +29,13 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: Machine)
     await machine.parts.bot.call(BEAT, runs.Beat(PROFILE, killed.job.token, seconds=1))
     resumed = await machine.claim_issue("true")
     assert "the cost is not known" in (await resumed.run()).detail
-    assert resumed.progress.seconds == 0
+    assert resumed.claim.progress.seconds == 0
 
 
 async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
     machine: Machine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(attempts, "BEAT_SECONDS", 3_600)
+    monkeypatch.setattr(claim, "BEAT_SECONDS", 3_600)
     testing = tmp_path / "testing"
     test = f"touch '{testing}'; while [ -e '{testing}' ]; do sleep 0.05; done"
     attempt = await machine.claim_issue("echo new > table.txt", test)
@@ -50,11 +50,11 @@ async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
 async def test_agent_is_stopped_when_its_claim_cannot_be_renewed(
     machine: Machine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(attempts, "BEAT_SECONDS", 0.1)
-    monkeypatch.setattr(attempts, "UNRENEWED", 0)
+    monkeypatch.setattr(claim, "BEAT_SECONDS", 0.1)
+    monkeypatch.setattr(claim, "UNRENEWED", 0)
     attempt = await machine.claim_issue("echo working; sleep 600")
     running = asyncio.create_task(attempt.run())
-    await machine.lab.until(lambda: attempt.progress.line or running.done())
+    await machine.lab.until(lambda: attempt.claim.progress.line or running.done())
     machine.offline.set()
     await machine.lab.until(running.done)
     assert running.result().detail == "the claim could not be renewed"

@@ -89,8 +89,8 @@ def _row(attempt: Attempt) -> tuple[str, ...]:
     return (
         job.item.partition("/")[2],
         f"{job.attempt} (repair)" if job.turn else str(job.attempt),
-        attempt.activity,
+        attempt.claim.activity,
         f"{minutes}:{seconds:02}",
-        f"${attempt.dollars:.2f}" if attempt.dollars else "",
-        attempt.progress.line[:300] or job.title,
+        f"${attempt.claim.dollars:.2f}" if attempt.claim.dollars else "",
+        attempt.claim.progress.line[:300] or job.title,
     )

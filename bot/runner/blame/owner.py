@@ -29,14 +29,13 @@ from bot.runner.result import Result
 class Blame:
     """For one attempt. Each method returns a result if the failure is not the work's, and else ``None``."""
 
-    def __init__(self, parts: Parts, job: Job) -> None:
+    def __init__(self, parts: Parts, job: Job, trial_progress: supervise.Progress) -> None:
         self._parts = parts
         self._job = job
         file = parts.folder.locate_failures(parts.profile.name)
         self._failures = AgentFailures(file, parts.workspaces.git)
         self._known_outage = self._failures.find_outage()
-        self.trial = supervise.Progress()
-        """The time and the cost of the trivial task, which count for this attempt."""
+        self._trial_progress = trial_progress
 
     async def judge_agent(
         self, job: launch.Job, ended: supervise.Ending, *, did_work: bool, is_last: bool
@@ -60,7 +59,7 @@ class Blame:
             return None
         add_to_log(job.log, "=== a trivial task, to see whether the agent can work at all")
         trial = replace(prepare_trial(job), variables={**job.variables, "ECOS_ITEM": item})
-        return await run_trial(trial, self._parts.workspaces.git, self.trial)
+        return await run_trial(trial, self._parts.workspaces.git, self._trial_progress)
 
     async def judge_set_up(self, workspace: Workspace, ended: supervise.Ending) -> Result | None:
         if self._job.despite_base:

@@ -69,7 +69,7 @@ class Slot:
             return None
         attempt = Attempt(self.parts, 1, answer.job, lambda _: None)
         result = await attempt.run()
-        await attempt.end(result)
+        await attempt.claim.end(result)
         return result
 
 
