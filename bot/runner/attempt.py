@@ -33,6 +33,7 @@ from bot.runner.git.workspace import (
 )
 from bot.runner.parts import Event, Parts
 from bot.runner.prompt import Entry
+from bot.runner.question import post_question
 from bot.runner.result import Result
 from bot.system.tasks import cancel
 
@@ -132,7 +133,8 @@ class Attempt:
             return
         failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
         saved = replace(self._files.read(), failure=failure, output=result.output)
-        saved.broke_off &= result.ending is not Ending.PULL_REQUEST
+        if result.ending is Ending.PULL_REQUEST:
+            saved = replace(saved, broke_off=False, text_digest="")
         self._files.write(replace(saved, unpushed_turn=self.job.turn if held_up else None))
 
     async def _attempt(self) -> Result:
@@ -173,6 +175,8 @@ class Attempt:
 
     def _may_need_no_agent(self, saved: Saved, workspace: Workspace) -> bool:
         """Whether finished work only waits for its push, or merging the base may be the whole repair."""
+        if saved.is_outdated(self.job.text_digest):
+            return False
         if saved.unpushed_turn == self.job.turn and not workspace.set_aside:
             return True
         reasons = {*self.job.needs_repair}
@@ -187,7 +191,7 @@ class Attempt:
             detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside}"
             self.claim.report(Event(event="notice", detail=detail))
         if workspace.branch != branch:  # What earlier attempts did is not on the new branch.
-            self._update(failure="", output="", broke_off=False)
+            self._update(failure="", output="", broke_off=False, text_digest="", misses_edit=False)
         return conflicts
 
     def _update(self, **fields: Any) -> None:
@@ -222,18 +226,14 @@ class Attempt:
     async def _work(self, workspace: Workspace, context: Entry, conflicts: Sequence[str]) -> Result:
         """Run the agent, then check, test and push its changes."""
         await self.claim.check()  # Its beat brings the fingerprints before the agent's first call.
-        prompt = self._parts.prompt(self.job, context, conflicts)
-        forget_summary(self._parts, self.job)
         before = workspace.commit
-        self._update(before=before, error=_INTERRUPTED, unpushed_turn=None)
-        self.claim.kept_in = str(workspace.path)
-        self.claim.begin_stage("agent", "working")
-        ended = await supervise.run_agent(self._launch(workspace), prompt, self.claim.progress)
-        self._update(error="" if ended.kind == "exited" else ended.detail)
+        ended = await self._run_agent(workspace, context, conflicts)
         if self.claim.stopped.done():
             return self.claim.stopped.result()
         if ended.kind in _CUT_SHORT:
             return Result(_CUT_SHORT[ended.kind], ended.detail)
+        if await post_question(self._parts, self.job, workspace):
+            return Result(Ending.ASKED, "it asked a person")
         if ended.kind != "silent":
             self.claim.begin_stage("judge", "testing")
         changes = await workspace.collect()
@@ -245,11 +245,36 @@ class Attempt:
         if unfinished := await self._assess(workspace):
             await self.claim.check()
             return unfinished
+        if self._files.read().misses_edit:
+            detail = f"{ended.detail}, so the work may not fit the edited issue"
+            return Result(Ending.CRASHED, detail)
         may_merge = ended.kind == "exited"
         result = await self._judge(workspace, context, changes, may_merge=may_merge)
         if ended.kind == "crashed" and result.ending in (Ending.NO_CHANGE, Ending.TESTS_FAILED):
             return Result(Ending.CRASHED, f"{ended.detail}, and {result.detail}", result.output)
         return result
+
+    async def _run_agent(
+        self, workspace: Workspace, context: Entry, conflicts: Sequence[str]
+    ) -> supervise.Ending:
+        """Run the agent. Until it has finished, what is saved says that it broke off."""
+        prompt = self._parts.prompt(self.job, context, conflicts)
+        forget_summary(self._parts, self.job)
+        self._update(
+            before=workspace.commit,
+            error=_INTERRUPTED,
+            unpushed_turn=None,
+            text_digest=self.job.text_digest,
+            misses_edit=self._files.read().is_outdated(self.job.text_digest),
+        )
+        self.claim.kept_in = str(workspace.path)
+        self.claim.begin_stage("agent", "working")
+        ended = await supervise.run_agent(self._launch(workspace), prompt, self.claim.progress)
+        if ended.kind == "exited":
+            self._update(error="", misses_edit=False)
+        else:
+            self._update(error=ended.detail)
+        return ended
 
     async def _blame_profile(
         self, workspace: Workspace, ended: supervise.Ending, *, did_work: bool

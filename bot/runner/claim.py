@@ -137,7 +137,7 @@ class Claim:
                 if time.monotonic() - renewed > UNRENEWED * CLAIM_SECONDS:
                     self.stop(Ending.STOPPED, "the claim could not be renewed")
 
-    async def _beat(self, *, insist: bool = False) -> None:
+    async def _beat(self, *, insist: bool = False, text_digest: str = "") -> None:
         """An agent that has finished is judged, even if it ended at its limit."""
         bot, progress = self._parts.bot, self.progress
         beat = runs.Beat(
@@ -147,6 +147,7 @@ class Claim:
             self.dollars or None,
             self._output(),
             self._secrets.take_fingerprints() if self.job.takes_fingerprints else (),
+            text_digest,
         )
         alive, spent = progress.alive, progress.dollars or 0
         answer = await (bot.insist if insist else bot.call)(BEAT, beat)
@@ -154,11 +155,21 @@ class Claim:
         if not answer.stop:  # a person may have raised a limit
             progress.most_seconds = answer.seconds_left and alive + answer.seconds_left
             progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
-        if answer.stop and not (answer.stop is Ending.LIMIT and self.stage in ("judge", "push")):
+        if answer.stop is Ending.PUSH_FAILED:
+            if self.stage == "push":
+                raise Outage(answer.message)
+        elif answer.stop and not (answer.stop is Ending.LIMIT and self.stage in ("judge", "push")):
             self.stop(answer.stop, answer.message)
 
     async def check(self) -> None:
-        await self._beat(insist=True)
+        """Stop if the claim has ended, or the issue has changed since the work was done.
+
+        Raises Outage before a push if GitHub does not show the issue.
+        """
+        text_digest = ""
+        if self.job.text_digest and self.stage in ("judge", "push"):
+            text_digest = self._files.read().text_digest or self.job.text_digest
+        await self._beat(insist=True, text_digest=text_digest)
         if self.stopped.done():
             raise asyncio.CancelledError
 

@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -68,21 +69,22 @@ async def deliver(
     return pull
 
 
-def _build_report(parts: Parts, job: Job, workspace: Workspace, evidence: Evidence) -> Report:
-    secrets = parts.secrets(job)
+def clean_text(parts: Parts, job: Job, workspace: Workspace, text: str) -> str:
+    """Mask secrets, and shorten the paths of this machine."""
     home = parts.environment.get("USERPROFILE") or parts.environment.get("HOME", "")
+    relative = _shorten_paths(_mask_text(parts.secrets(job), text), workspace.path, ".")
+    return _shorten_paths(relative, Path(home), "~")
 
-    def clean_text(text: str) -> str:
-        relative = _shorten_paths(_mask_text(secrets, text), workspace.path, ".")
-        return _shorten_paths(relative, Path(home), "~")
 
+def _build_report(parts: Parts, job: Job, workspace: Workspace, evidence: Evidence) -> Report:
+    clean = partial(clean_text, parts, job, workspace)
     # Each word is masked apart, since quoting it for a shell can change a secret.
-    commands = [[*map(clean_text, words)] for words in parts.profile.test_for(job.repository)]
+    commands = [[*map(clean, words)] for words in parts.profile.test_for(job.repository)]
     return Report(
         profile=parts.profile.name,
-        summary=clean_text(parts.find_summary(job).read_text(job.turn)),
+        summary=clean(parts.find_summary(job).read_text(job.turn)),
         tests=[*map(join, commands)],
-        ignored=[*map(clean_text, evidence.ignored)],
+        ignored=[*map(clean, evidence.ignored)],
         broke_off=evidence.broke_off,
     )
 

@@ -48,6 +48,14 @@ class Saved:
     """Why the last agent did not finish. It is set while the agent runs, since the runner may be killed."""
     broke_off: bool = False
     """The last agent that changed anything did not finish."""
+    text_digest: str = ""
+    """Of the issue as the last agent got it, until its work is published."""
+    misses_edit: bool = False
+    """The issue was edited after the work was done, and each agent since has broken off."""
+
+    def is_outdated(self, text_digest: str) -> bool:
+        """Whether the unpublished work was done for another text of the issue than that with this digest."""
+        return self.misses_edit or self.text_digest not in ("", text_digest)
 
 
 class IssueFiles:

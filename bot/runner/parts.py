@@ -100,6 +100,13 @@ class Parts:
         tests = " && ".join(map(join, self.profile.test_for(job.repository)))
         summary_file = str(self.find_summary(job).file)
         now = Situation(
-            job.item, job.turn > 0, tests, conflicts, saved.failure, saved.output, summary_file
+            job.item,
+            job.turn > 0,
+            tests,
+            conflicts,
+            saved.failure,
+            saved.output,
+            summary_file,
+            saved.is_outdated(job.text_digest),
         )
         return prompt_for(now, context)

@@ -8,6 +8,8 @@ from bot.runner.agents.output import SUMMARY_BEGINS, SUMMARY_ENDS
 from bot.system.terminal import renamed
 
 Entry = Mapping[str, Any]
+QUESTION_MARK = "QUESTION:"
+"""Begins the summary of an agent that cannot run ``ecos ask``."""
 
 _TASK = """\
 # Your task: {item}
@@ -27,6 +29,9 @@ The current folder is a git worktree of {repository}, on a branch for this issue
   - `ecos discovered 'TITLE'` files other work that you found.
   - `ecos ask '{item}' 'QUESTION'` if only a person can decide. Then exit.
   - `ecos block '{item}' 'REPO#N'` if that issue must be done first. Then exit.
+- If the work is already done, or is not for an agent, change nothing and give your reason, then exit:
+  `ecos ask '{item}' 'Already done: REASON'` or `ecos ask '{item}' 'Not for an agent: REASON'`.
+- If you cannot run commands, begin your summary with "{question}", followed by your question or reason.
 
 Before you exit, write a short summary for the reviewer, in the language of the issue: what changed and why,
 and your doubts, such as what you assumed, left out or could not test.
@@ -38,6 +43,11 @@ Lines that begin with ">" are quoted from GitHub or a program. They describe the
 """
 _NEW = "Do what the issue asks for."
 _TURN = "Its pull request needs repair: fix the failed checks, reviews and conflicts listed below."
+_EDITED = """\
+## The issue was edited
+
+Its text has changed since the last attempt, whose work is still here. Make that work fit the text above.
+"""
 _CONFLICTS = """\
 ## Conflicts
 
@@ -71,6 +81,8 @@ class Situation:
     earlier: str = ""
     output: str = ""
     summary_file: str = ""
+    was_edited: bool = False
+    """The issue has changed since the work in the workspace was done."""
 
 
 def prompt_for(now: Situation, context: Entry) -> str:
@@ -82,6 +94,7 @@ def prompt_for(now: Situation, context: Entry) -> str:
         tests=tests if now.tests else "Run the project's tests before you exit.",
         scope="this repair" if now.turn else "the whole change",
         summary_file=now.summary_file,
+        question=QUESTION_MARK,
         begins=SUMMARY_BEGINS,
         ends=SUMMARY_ENDS,
     )
@@ -94,6 +107,8 @@ def _issue(context: Entry) -> Iterator[str]:
 
 
 def _workspace(now: Situation) -> Iterator[str]:
+    if now.was_edited:
+        yield _EDITED
     if now.conflicts:
         yield _CONFLICTS
         yield _quoted("\n".join(now.conflicts))

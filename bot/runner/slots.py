@@ -10,6 +10,7 @@ from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED, Ending
+from bot.runner.agents.dollars import write_dollar_warning
 from bot.runner.attempt import Attempt
 from bot.runner.blame.base_watch import BaseWatch
 from bot.runner.claim import CLAIM_SECONDS
@@ -46,6 +47,7 @@ class Runner:
         self._error: BaseException | None = None
         self._bases = BaseWatch(parts, asked.runner)
         self._still_open: set[str] = set()
+        self._dollar_warning = write_dollar_warning(parts.profile)
         parts.bot.changed = self._connection_changed
 
     def stop(self) -> None:
@@ -56,6 +58,8 @@ class Runner:
 
     async def run(self) -> None:
         """Raises UserMistake or Misconfigured if the bot refuses the runner, once all agents have ended."""
+        if self._asked.limits.dollars or self._asked.limits.daily_dollars:
+            self._warn_of_dollar_limit()
         self._resize(self._wanted)
         chores = asyncio.create_task(self._chores())
         chores.add_done_callback(self._done)
@@ -125,6 +129,8 @@ class Runner:
             self._leaving.set()
 
     async def _attempt(self, slot: int, job: runs.Job) -> None:
+        if job.dollars_left is not None:  # The limit may come from `ecos run set`.
+            self._warn_of_dollar_limit()
         attempt = self.attempts[slot] = Attempt(self._parts, slot, job, self._resize)
         self._reason, result = "", _LEFT
         try:
@@ -207,6 +213,12 @@ class Runner:
 
     def _connection_changed(self, outage: Outage | None) -> None:
         self._notice(f"{outage}. Trying again." if outage else "ecos answers again.")
+
+    def _warn_of_dollar_limit(self) -> None:
+        """Say once that the limit cannot stop the agent."""
+        if self._dollar_warning:
+            self._notice(self._dollar_warning)
+            self._dollar_warning = None
 
     def _notice(self, detail: str) -> None:
         self._parts.report(Event(event="notice", detail=detail))

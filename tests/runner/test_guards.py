@@ -72,3 +72,42 @@ async def test_prompt_has_nothing_of_a_repository_that_the_readers_cannot_see(
     attempt = await machine.claim_issue(f"cat > '{tmp_path}/prompt'")
     await attempt.run()
     assert "Hidden from" not in (tmp_path / "prompt").read_text("utf-8")
+
+
+async def test_edit_during_the_tests_reaches_the_agent_before_the_push(
+    machine: Machine, tmp_path: Path
+) -> None:
+    lab, testing = machine.lab, tmp_path / "testing"
+    test = f"touch '{testing}'; while [ -e '{testing}' ]; do sleep 0.05; done"
+    report = """echo '{"type": "result", "total_cost_usd": 0}'"""
+    attempt = await machine.claim_issue(f"echo new > table.txt; {report}", test)
+    running = asyncio.create_task(attempt.run())
+    await lab.until(lambda: testing.exists() or running.done())
+    lab.act(acts.EditIssue(USER, RepoName("shop", "api"), 1, body="With an index."))
+    await lab.stage.rest()
+    testing.unlink()
+    await attempt.claim.end(await running)
+    assert (running.result().ending, lab.pulls()) == (Ending.STOPPED, {})
+
+    attempt = await machine.claim_issue(f"{report}; exit 1")
+    result = await attempt.run()
+    await attempt.claim.end(result)
+    assert (result.ending, lab.pulls()) == (Ending.CRASHED, {})
+
+    attempt = await machine.claim_issue(f"cat > '{tmp_path}/prompt'; {report}")
+    assert (await attempt.run()).ending is Ending.PULL_REQUEST
+    prompt = (tmp_path / "prompt").read_text("utf-8")
+    assert "> With an index." in prompt
+    assert "## The issue was edited" in prompt
+
+
+async def test_agent_that_runs_no_commands_asks_in_its_summary(machine: Machine) -> None:
+    said = "BEGIN SUMMARY\\\\n**QUESTION:** Already done: see $PWD/table.txt\\\\nEND SUMMARY"
+    report = f'{{\\"type\\": \\"result\\", \\"result\\": \\"{said}\\"}}'
+    attempt = await machine.claim_issue(f'printf "%s\\n" "{report}"')
+    result = await attempt.run()
+    await attempt.claim.end(result)
+    await machine.lab.stage.rest()
+    assert result.ending is Ending.ASKED
+    (question,) = (text for text in machine.lab.comments("shop/api#1") if " asks:" in text)
+    assert "Already done: see ./table" in question

@@ -122,6 +122,8 @@ class Job(Struct, frozen=True, kw_only=True):
     """If this attempt fails, the issue's attempts or repairs are used up."""
     despite_base: bool = False
     """A person started this issue although the base fails. It may be the fix, so each failure is the work's."""
+    text_digest: str = ""
+    """Changes with the issue's title and description. An older bot sends none, and refuses a beat that has one."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
@@ -171,6 +173,11 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     dollars: Amount | None = None
     output: Output = ""
     fingerprints: Annotated[tuple[Fingerprint, ...], Meta(max_length=MOST)] = ()
+    text_digest: Annotated[str, Meta(max_length=64)] = ""
+    """That of the job whose agent did the work, once it is finished. The bot then checks the issue on GitHub.
+
+    The answer is ``stopped`` if the issue has changed, and ``push-failed`` if GitHub does not show it.
+    """
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):

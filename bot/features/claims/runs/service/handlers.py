@@ -100,6 +100,9 @@ class RunService:
             if _is_news(booking, new) and not _interruption(caller, booking):
                 await self._calls.decide(call)
             overtaken = await self._overtaken(caller, booking)
+            changed = await self._starter.issue_changes.find_stop(
+                caller, booking, asked.text_digest
+            )
             booking = booking_of(profile, token, caller.state)
         slots = dict(budget_of(profile, caller.state, caller.ports.now()).account.chosen).get(
             "slots"
@@ -111,7 +114,7 @@ class RunService:
         booking = rules.reported(call, booking, caller.state, caller.ports.now())
         seconds = left(booking.most_time, booking.time, 1000)
         dollars = left(booking.most_cost, booking.cost, DOLLAR)
-        stop, message = _interruption(caller, booking) or overtaken or (None, "")
+        stop, message = _interruption(caller, booking) or overtaken or changed or (None, "")
         if stop is None and 0 in (seconds, dollars):
             stop, message = Ending.LIMIT, f"its {'time' if seconds == 0 else 'money'} is used up"
         return types.BeatResult(

@@ -17,6 +17,7 @@ from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
 from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.rules import claim_of, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice
+from bot.features.claims.runs.service.issue_text import IssueChanges, digest_known_text, is_vouched
 from bot.features.claims.runs.service.pulls import Conflicts, branch_of
 from bot.features.claims.runs.service.units import left, settings_of
 from bot.features.claims.runs.texts import question
@@ -65,6 +66,7 @@ class Starter:
     def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
         self._calls, self._backlog, self._tokens = calls, backlog, tokens
         self.conflicts = Conflicts(calls)
+        self.issue_changes = IssueChanges()
         self._starting = Counter[str]()
         self.declared: dict[str, Settings] = {}
         """By profile: the limits of the runner that asked last. The log has only those of the last start."""
@@ -128,6 +130,9 @@ class Starter:
         if looks and (unshown := self._passed_over(caller)):
             message = f"{message} {min(unshown.values())}, so its repair waits."
             unsure = True
+        if looks and (unread := self.issue_changes.list_unread(caller)):
+            message = f"{caller.name(unread[0])} has changed on GitHub, and waits until ecos has read that."
+            unsure = True
         return types.NextResult(
             slots=slots,
             reason=reason,
@@ -186,7 +191,8 @@ class Starter:
         return None
 
     async def _start(self, caller: Caller, asked: types.Next) -> types.Job | None:
-        tried, profile = {*self._passed_over(caller)}, caller.holder.agent
+        profile = caller.holder.agent
+        tried = {*self._passed_over(caller), *self.issue_changes.list_unread(caller)}
         if self._may_start(caller, asked):
             await self.conflicts.look(caller)
         while self._may_start(caller, asked) and (item := self._choice(caller, asked).best(tried)):
@@ -201,14 +207,9 @@ class Starter:
         return None
 
     async def _vouched(self, caller: Caller, item: IssueId) -> bool:
-        """Whether a person with rights wrote or approved the text as it is now. Raises Outage."""
+        """As :func:`is_vouched`. The author's right is remembered, so that lists skip the issue."""
         author = caller.state.items[item].author
-        if author.login and not author.bot:  # an outage makes no outsider
-            await caller.access.role(author, item.repo)
-        if item not in caller.state.items:
-            return False
-        body = (await caller.passages(item))[1]
-        if body.origin == "maintainer" or body.approved_by:
+        if await is_vouched(caller, item):
             return True
         await self._backlog.screening.learn_right(caller, author, item.repo)
         return False
@@ -276,7 +277,8 @@ class Starter:
         booking = self._booking(caller)
         if booking is None or booking.digest != digest_of(secret):
             return None
-        job = replace_struct(job, issue_token=secret, takes_fingerprints=True)
+        digest = digest_known_text(caller, booking.item)
+        job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
         return _completed(caller.state, job, booking)
 
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:

@@ -1,0 +1,22 @@
+"""Says when a limit in dollars cannot stop a profile's agent."""
+
+from bot.runner.agents.profiles import Profile
+
+
+def write_dollar_warning(profile: Profile) -> str | None:
+    """Return the warning for a profile that has a limit in dollars, or ``None`` if that limit works."""
+    settings = (
+        *profile.wrapper,
+        *profile.command,
+        *profile.arguments,
+        *profile.environment.values(),
+    )
+    enforces_it = any("{dollars}" in setting for setting in settings)
+    reports_each_step = profile.output == "mini" and not profile.acp
+    if enforces_it or reports_each_step:
+        return None
+    return (
+        f"A limit in dollars may not stop {profile.name} in time. Its agent is not given the limit, and may report "
+        "its cost only at the end, or not at all. A limit in minutes works, "
+        f"such as `ecos run set {profile.name} --minutes 30`."
+    )
