@@ -77,9 +77,8 @@ class Pulls:
         return issue.state == "closed" or issue.number != ref.number
 
     async def open(self, ref: IssueRef, branch: str, title: str, body: str) -> PullRequest:
-        """The open pull request of ``branch``, or a new draft. An issue that has ended gets no second one."""
-        found = await self.newest(ref.repo, branch)
-        if found and (found.state == "open" or await self.has_ended(ref)):
+        """Return the pull request of ``branch``, or open a draft. What a person has ended is not proposed again."""
+        if found := await self.newest(ref.repo, branch):
             return found
         base = (await self.remote(ref.repo)).default_branch
         wanted = {"title": title, "body": body, "head": branch, "base": base}

@@ -18,10 +18,8 @@ AUTH = UserAuth(given_token(TOKEN, "gh"), "gh", lambda: None, lambda: Instant(0)
 NO_DRAFTS = {"message": "Draft pull requests are not supported in this repository."}
 
 
-async def opened(pulls: list[Any], issue: str = "open", fault: str = "") -> PullRequest:
+async def opened(pulls: list[Any], fault: str = "") -> PullRequest:
     async def github(asked: Asked) -> Say:
-        if "/issues/" in asked.path:
-            return Say(body={"number": 1, "state": issue})
         if "/pulls" not in asked.path:
             return Say(body={"id": 7, "clone_url": server.url, "default_branch": "trunk"})
         if asked.method == "GET":
@@ -53,12 +51,11 @@ async def test_a_branch_gets_one_pull_request(fault: str) -> None:
     assert drafts == [("trunk", fault != "no drafts")]
 
 
-async def test_only_a_reopened_issue_gets_another_after_a_merge() -> None:
+async def test_pull_request_that_ended_right_after_the_push_is_not_opened_again() -> None:
     pulls = [
         {"number": 5, "state": "closed", "merged_at": "2026-01-01T00:00:00Z", "base": {"ref": "v1"}}
     ]
-    assert await opened(pulls, "closed") == PullRequest(5, "merged", base="v1")
-    assert await opened(pulls, "open") == PullRequest(9, "open", created=True, base="trunk")
+    assert await opened(pulls) == PullRequest(5, "merged", base="v1")
 
 
 async def test_a_refusal_has_its_reason() -> None:
