@@ -115,7 +115,9 @@ async def test_hostile_texts_stay_text(tmp_path: Path) -> None:
 
 
 async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path: Path) -> None:
-    script = "env | tee environment.txt; git config --list | tee git.txt"
+    # A file with the token would not be published.
+    outside = tmp_path / "environment.txt"
+    script = f"env | tee '{outside}'; git config --list | tee git.txt"
     others = {
         name: f"secret-{name}" for name in ("GITHUB_TOKEN", "NPM_TOKEN", "ECOS_WEBHOOK_SECRET")
     }
@@ -128,9 +130,10 @@ async def test_an_agent_that_prints_its_environment_shows_no_credential(tmp_path
 
         log = await ecos(lab, "run", "logs", item, "--folder", str(tmp_path / "runner"))
         files = lab.files("api")
-        seen = dict(line.split("=", 1) for line in files["environment.txt"].splitlines())
+        environment = outside.read_text("utf-8")
+        seen = dict(line.split("=", 1) for line in environment.splitlines())
         operator = token_in(tmp_path).read_text("utf-8").strip()
-        shown = log + files["environment.txt"] + files["git.txt"]
+        shown = log + environment + files["git.txt"]
         assert [one for one in (TOKEN, operator, *others.values()) if one in shown] == []
         assert (log.count("\nPATH="), log.count("\nECOS_TOKEN=***\n")) == (3, 1)
         assert "ECOS_DATA_DIR" not in seen

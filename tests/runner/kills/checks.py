@@ -84,12 +84,18 @@ def passed_limits(starts: list[Start], limits: Mapping[str, float]) -> Iterator[
 
 
 def lost_work(lab: Lab, starts: list[Start], work: Path) -> Iterator[str]:
-    """A ref reaches each commit. Each file is in such a commit or a workspace, and merged if its issue is closed."""
+    """A ref reaches each file, or a workspace has it, and it is merged if its issue is closed.
+
+    The agents' commits are never published, and stay on the machine.
+    """
     places = [*lab.folder.glob("github/*"), *work.glob("*/git"), *work.glob("*/*/.git")]
     kept = {path.name for path in work.glob("*/*/*.txt")}
     for place in places:
         listed = git(place, "--git-dir=.", "rev-list", "--all", "--objects")
         kept.update(listed.split())
+        if place.is_relative_to(work):
+            stored = git(place, "--git-dir=.", "cat-file", "--batch-all-objects", "--batch-check")
+            kept.update(stored.split())
     for start in starts:
         for one in (*start.values("commit"), *start.values("file")):
             if one not in kept:
