@@ -18,7 +18,7 @@ The current folder is a git worktree of {repository}, on a branch for this issue
 
 - Change the files here. You need not commit: your commits are not published.
   When you exit, one commit is built from the files.
-- Do not push, switch branches or open a pull request. That is done for you.
+- Do not switch branches, reset or rebase. Do not push or open a pull request: that is done for you.
 - Leave no secret, `.env` file, private key, huge file or nested git repository here: the work would be refused.
   Remove your scratch files.
 - New files that git ignores are not published.

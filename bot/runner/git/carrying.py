@@ -8,9 +8,13 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from bot.runner.git.clone import ORIGIN
+from bot.runner.git.diff import SUBMODULE
 from bot.runner.git.program import GitFailed, names
 from bot.runner.git.record import Conflict, Record
 from bot.runner.git.tree import Tree
+
+Unmerged = dict[str, list[str]]
+"""The entries that the index has for each path with a conflict: a mode, an object and a stage."""
 
 
 async def carry_over(tree: Tree, record: Record, tip: str, base: str, base_name: str) -> Record:
@@ -67,16 +71,17 @@ async def _make_start(
 
 async def _combine(tree: Tree, head: str, *command: str) -> tuple[str, dict[str, Conflict]]:
     """Run a merge or a cherry-pick on ``head``, and commit the result even if it has conflicts."""
-    unmerged: dict[str, list[str]] = {}
+    unmerged: Unmerged = {}
     is_merge = command[0] == "merge"
     try:
         await tree.git(*command)
     except GitFailed:
-        if not (unmerged := await _read_unmerged(tree)):
+        if not (unmerged := await read_unmerged(tree)):
             raise
-    commit = await tree.commit_index(
-        "Merge the base" if is_merge else "Unpublished work", head, unmerged
-    )
+    await clear_unmerged(tree, unmerged)
+    files = [path for path, entries in unmerged.items() if not entries[-1].startswith(SUBMODULE)]
+    message = "Merge the base" if is_merge else "Unpublished work"
+    commit = await tree.commit_index(message, head, files)
     contents = await _read_ids(tree, unmerged)
     # Stage 1 is the common version, 2 the head's, and 3 the base's or the work's.
     on_github = {"2", "3"} if is_merge else {"2"}
@@ -101,15 +106,37 @@ async def show_conflicts(tree: Tree, record: Record) -> None:
     record.shows_conflicts = True
 
 
-async def drop_staged_conflicts(tree: Tree, record: Record) -> None:
-    """Forget the conflicts that the agent has marked as resolved."""
-    unmerged = await _read_unmerged(tree)
+async def note_conflicts(tree: Tree, record: Record, unmerged: Unmerged) -> None:
+    """Note in ``record`` which conflicts the agent has left in the index."""
+    if record.shows_conflicts:  # The agent has resolved those that it staged.
+        record.conflicts = {
+            path: conflict
+            for path, conflict in record.conflicts.items()
+            if path in unmerged or conflict.is_deleted
+        }
     record.shows_conflicts = False
-    record.conflicts = {
-        path: conflict
-        for path, conflict in record.conflicts.items()
-        if path in unmerged or conflict.is_deleted
-    }
+    # The agent's own merge or `git stash pop` may have left others. Where git writes no markers, it keeps one side.
+    for path in sorted(unmerged.keys() - record.conflicts.keys()):
+        content = await tree.hash_file(path)
+        sides = [entry.split(" ")[1] for entry in unmerged[path] if not entry.endswith("1")]
+        if content in sides and (len(sides) == 1 or await _is_binary(tree, content)):
+            record.conflicts[path] = Conflict(
+                tuple(unmerged[path]), content, is_deleted=False, is_with_base=False
+            )
+
+
+async def clear_unmerged(tree: Tree, unmerged: Unmerged) -> None:
+    """Give each of these paths one ordinary entry in the index, since git commits nothing before."""
+    entries = []
+    for path, stages in unmerged.items():
+        entry = next((entry for entry in stages if entry.endswith("2")), stages[-1])
+        entries.append(f"{entry[:-1]}0\t{path}\0")
+    if entries:
+        await tree.git("update-index", "-z", "--index-info", given="".join(entries))
+
+
+async def _is_binary(tree: Tree, content: str) -> bool:
+    return "\0" in await tree.git("cat-file", "blob", content)
 
 
 async def drop_edited_conflicts(tree: Tree, record: Record) -> None:
@@ -122,7 +149,7 @@ async def drop_edited_conflicts(tree: Tree, record: Record) -> None:
     }
 
 
-async def _read_unmerged(tree: Tree) -> dict[str, list[str]]:
+async def read_unmerged(tree: Tree) -> Unmerged:
     stages = defaultdict[str, list[str]](list)
     for line in names(await tree.git("ls-files", "-z", "--unmerged")):
         entry, _, path = line.partition("\t")

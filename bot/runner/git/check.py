@@ -18,13 +18,15 @@ MOST_NAMED = 10
 """The most findings in one message."""
 _BATCH = 16 * MEBIBYTE
 _PRIVATE_NAME = re.compile(
-    r"""(?:^|/)(?: \.env(?:\.[^/]+)? | [^/]+\.env | id_(?:rsa|dsa|ecdsa|ed25519) | [^/]+\.(?:p12|pfx|jks|keystore|ppk)
-      | [._]netrc | \.git-credentials | \.pypirc | \.pgpass | \.aws/credentials )$""",
+    r"""(?:^|/)(?: \.env(?:[._-][^/]+)? | [^/]+\.env | id_(?:rsa|dsa|ecdsa|ed25519)(?:[_-][^/.]+)?
+      | [^/]+\.(?:p12|pfx|jks|keystore|ppk) | [._]netrc | \.git-credentials
+      | \.pypirc | \.pgpass | \.aws/credentials )$""",
     re.IGNORECASE | re.VERBOSE,
 )
 _EXAMPLE_NAME = re.compile(
-    r"\b(?:ex[ae]mple|sample|template|dist|defaults?)\b[^/]*$", re.IGNORECASE
+    r"(?:\b|_)(?:ex[ae]mple|sample|template|dist|defaults?)\b[^/]*$", re.IGNORECASE
 )
+_KEY_FILE = re.compile(r"\s*-----BEGIN [A-Z0-9 ]*PRIVATE KEY|PuTTY-User-Key-File-")
 _MARKER = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTILINE)
 
 
@@ -71,11 +73,12 @@ async def check_changes(
     ]
     sizes = await read_sizes(git, _list_ids(changed))
     findings = dict(in_workspace)
+    on_github = {change.old_id for diff in diffs for change in diff.values()}
     readable = []
     for versions in changed:
         if problem := _check_name_and_size(versions, sizes, rules):
             findings[versions[0].path] = problem
-        else:
+        elif versions[0].new_id not in on_github:  # A file that was only moved shows nothing new.
             readable.append(versions)
     for batch in _divide(readable, sizes):
         contents = await read_contents(git, _list_ids(batch) & sizes.keys())
@@ -126,8 +129,12 @@ def _check_name_and_size(
         return None
     if rules.secrets.find(path):
         return Problem.SECRET
-    is_private = _PRIVATE_NAME.search(path) and not _EXAMPLE_NAME.search(path)
-    return Problem.PRIVATE_FILE if is_private and not rules.allows(path) else None
+    is_private = _PRIVATE_NAME.search(path) and not _is_example(path, rules)
+    return Problem.PRIVATE_FILE if is_private else None
+
+
+def _is_example(path: str, rules: Rules) -> bool:
+    return bool(_EXAMPLE_NAME.search(path)) or rules.allows(path)
 
 
 def _check_contents(
@@ -143,6 +150,8 @@ def _check_contents(
         markers = 0 if rules.allows(path) else len(_MARKER.findall(text))
         if secrets and secrets.difference(*map(find, earlier)):
             findings[path] = Problem.SECRET
+        elif _KEY_FILE.match(text) and not any(earlier) and not _is_example(path, rules):
+            findings[path] = Problem.PRIVATE_FILE
         elif markers and all(markers > len(_MARKER.findall(old)) for old in earlier):
             findings[path] = Problem.MARKERS
     return findings

@@ -27,6 +27,7 @@ _ABOUT_CONTENT = re.compile(
     re.IGNORECASE,
 )
 """GitHub's reasons that an agent can remove. A rule about addresses, signatures or branch names is none."""
+_CANNOT_NEGOTIATE = re.compile("requires protocol v2|does not support wait-for-done")
 _LONGEST_REASON = 3_000
 _SETTINGS = {
     "core.logAllRefUpdates": "always",
@@ -174,6 +175,20 @@ class Clone:
 
     async def is_ancestor(self, older: str, newer: str) -> bool:
         return older == newer or not await self.git("rev-list", "-1", older, f"^{newer}")
+
+    async def was_received(self, record: Record, tip: str) -> bool:
+        """Whether GitHub got the commit that ``record`` has sent, even if the branch's ``tip`` no longer has it."""
+        if tip and await self.is_ancestor(record.sent, tip):
+            return True
+        git = self._online(self._git, record.remote).with_settings({"protocol.version": "2"})
+        question = ("--negotiate-only", f"--negotiation-tip={record.sent}")
+        try:
+            common = await git("fetch", *question, "--", record.remote.clone_url)
+        except GitFailed as failure:
+            if not _CANNOT_NEGOTIATE.search(failure.errors):
+                raise
+            return tip != record.pushed  # A wrong yes drops work, but a wrong no undoes a person.
+        return record.sent in common.split()
 
     async def read_template(self, commit: str) -> str:
         """Read the template for pull requests from the first of the places where GitHub looks for it."""

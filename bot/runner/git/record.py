@@ -39,7 +39,7 @@ class Record:
     start: str = ""
     """``pushed`` with ``base`` merged in, or ``base`` alone. Records of earlier versions lack it."""
     sent: str = ""
-    """The commit of a push whose outcome is not known."""
+    """The commit of a push whose outcome is not known, or that was left to a person."""
     conflicts: dict[str, Conflict] = field(default_factory=dict)
     """The unresolved conflicts, by path."""
     shows_conflicts: bool = False

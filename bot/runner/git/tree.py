@@ -32,6 +32,8 @@ _SETTINGS = {
     "maintenance.auto": "false",
     "commit.gpgsign": "false",
 }
+_LITTER_HEADING = "# no work\n"
+_LITTER_RULE = re.compile(f"\n{_LITTER_HEADING}.*\n")
 _UNFINISHED = (
     "MERGE_HEAD",
     "MERGE_MSG",
@@ -140,25 +142,48 @@ class Tree:
         common = origin
         if self.agent_committed:
             common = (await self.git("merge-base", parent, origin, ok=(0, 1))).strip()
-        if not common:  # The agent began a new history.
+        if common != origin and (not common or self._was_amended(known)):
+            # The history is new, and the files are as the agent wants them.
             self._write("MERGE_HEAD", f"{known}\n")
+            common = origin
         if left:
             await self.git("update-ref", f"refs/heads/left-{left[:12]}", left)
         commit = await self._commit("Unpublished work", parent, parent_tree)
         if left:
             commit = await self._merge_back(commit, left)
-        if start and common not in ("", start):
+        if start and common != start:
             # The agent has reset the branch. That must not undo what GitHub has.
             commit = await self._merge_back(commit, start)
         return commit
+
+    def _was_amended(self, known: str) -> bool:
+        """Whether only ``git commit`` has moved HEAD from ``known``. Unlike a reset, that takes no file back."""
+        reflog = self._own / "logs/HEAD"
+        lines = reflog.read_text("utf-8", "replace").split("\n") if reflog.is_file() else []
+        for line in reversed([*filter(None, lines)]):
+            old, new, *_ = line.split(" ")
+            if old != new and "\tcommit" not in line:
+                return False
+            if old == known:
+                return old != new
+        return False
 
     async def commit_index(self, message: str, head: str, files: Iterable[str]) -> str:
         """Commit the index on top of ``head``, with ``files`` as they are on the disk."""
         await self._stage(files)
         return await self._commit(message, *await self._first_of(head))
 
+    async def hash_file(self, path: str) -> str:
+        """Return the id that the file would have in a commit; empty if it is missing, a link or a folder."""
+        file = self._path / path
+        if is_link(file) or not file.is_file():
+            return ""
+        return (await self.git("hash-object", "--", path)).strip()
+
     async def _list_changed_files(self) -> list[str]:
         """List the files to commit, and note in ``left_out`` those that cannot be."""
+        if self.rules.allowed:  # The profile may now allow what was litter before.
+            self._write("info/exclude", _LITTER_RULE.sub("", self._read_excludes()))
         listed = await self.git(
             "ls-files", "-z", "-t", "--modified", "--others", "--exclude-standard"
         )
@@ -167,7 +192,7 @@ class Tree:
         litter = find_litter(
             path for path in is_new if is_new[path] and not self.rules.allows(path)
         )
-        self.ignore(litter.values())
+        self.ignore(litter.values(), is_litter=True)
         files = []
         for path, is_untracked in is_new.items():
             # A submodule changes only if the agent stages it: after a merge, its checkout is behind.
@@ -247,17 +272,19 @@ class Tree:
         listing = ("--others", "--exclude-standard", "--directory", "--no-empty-directory")
         return names(await self.git("ls-files", "-z", *listing, *options))
 
-    def ignore(self, paths: Iterable[str]) -> None:
+    def ignore(self, paths: Iterable[str], *, is_litter: bool = False) -> None:
         """Make git ignore these files and folders in this workspace."""
         patterns = [
             re.sub(r"([\\*?\[ ])", r"\\\1", path).replace("\n", "?") for path in sorted({*paths})
         ]
         if patterns:
-            file = self._own / "info/exclude"
-            earlier = file.read_text("utf-8", "surrogateescape") if file.is_file() else ""
-            self._write(
-                "info/exclude", earlier + "".join(f"\n/{pattern}\n" for pattern in patterns)
-            )
+            heading = _LITTER_HEADING if is_litter else ""
+            rules = "".join(f"\n{heading}/{pattern}\n" for pattern in patterns)
+            self._write("info/exclude", self._read_excludes() + rules)
+
+    def _read_excludes(self) -> str:
+        file = self._own / "info/exclude"
+        return file.read_text("utf-8", "surrogateescape") if file.is_file() else ""
 
 
 def _format_settings(settings: Mapping[str, str]) -> str:

@@ -197,12 +197,13 @@ class Workspace:
             self._save(busy=False)
             return tree
         tree = await self._open_tree(git)
-        if record.shows_conflicts:
-            await carrying.drop_staged_conflicts(tree, record)
-            self._save(busy=False)
+        unmerged = await carrying.read_unmerged(tree)
+        await carrying.note_conflicts(tree, record, unmerged)
+        self._save(busy=False)
+        await carrying.clear_unmerged(tree, unmerged)
         commit = await tree.commit_files(record.commit, record.start)
         if record.start:
-            commit = await tidy_commit(tree, record.start, commit)
+            commit = await tidy_commit(tree, record, commit)
         await carrying.drop_edited_conflicts(tree, record)
         await self._keep(git, replace(record, commit=commit))
         return tree
@@ -269,13 +270,13 @@ class Workspace:
         record = replace(self._record)
         tip = refs.get(ORIGIN + self.branch, "")
         base = refs[ORIGIN + self.base]
-        if (tip, base) != (record.pushed, record.base):
+        was_received = bool(record.sent) and await self._clone.was_received(record, tip)
+        if was_received or (tip, base) != (record.pushed, record.base):
             self._save(busy=True)
             if not record.start:
                 default = refs[ORIGIN + record.remote.default_branch]
                 record.start = await carrying.recover_start(tree, record, default)
-            if record.sent and tip != record.pushed:
-                # The push may have arrived, and a person may have taken a part of it back since.
+            if was_received:  # That work is published, and a person may have taken it back since.
                 record.start = record.sent
             record.sent = ""
             await self._keep(git, await carrying.carry_over(tree, record, tip, base, self.base))
@@ -400,9 +401,9 @@ class Workspace:
         commit = await self._author.commit(
             changes.tree, record.parents, self._rules.secrets.mask(message)
         )
-        self._hold_workflows(changes, commit)
         record.sent = commit
         self._save(busy=record.busy)
+        self._hold_workflows(changes, commit)
         try:
             await self._clone.push(git, record, commit)
         except PushRejected as rejection:

@@ -124,3 +124,80 @@ async def test_removal_keeps_a_nested_repository_and_says_where(origin):
     git(work.path, "init", "site")
     await work.remove()
     assert (origin.folder / work.set_aside / "site/page.js").exists()
+
+
+async def test_line_break_at_the_end_of_a_file_is_work(origin):
+    origin.push("main", {"cart.py": "total = 1"})
+    work = await origin.prepared()
+    write(work.path, {"cart.py": "total = 1\n"})
+    assert (await work.collect()).files == ("cart.py",)
+
+
+async def test_litter_is_published_once_the_profile_allows_it(origin):
+    work = await origin.prepared()
+    write(work.path, {"opencode.json": "{}", "a.pyc": ""})
+    assert (await work.collect()).files == ()
+    again = await origin.prepared(rules=Rules(allowed=["opencode.json"]))
+    assert (await again.collect()).files == ("opencode.json",)
+
+
+async def test_file_of_a_failed_attempt_is_left_out_once_git_ignores_it(origin):
+    work = await origin.prepared()
+    write(work.path, {".env": "A=1", "out/page.html": ""})
+    assert (await work.collect()).findings
+    write(work.path, {".gitignore": ".env\nout/\n", "out/wanted.html": ""})
+    git(work.path, "add", "--force", "out/wanted.html")
+    await publish(work)
+    assert origin.files(work.branch) == [".gitignore", "a.txt", "out/wanted.html"]
+
+
+async def test_new_key_files_are_found_and_one_that_was_only_moved_is_not(origin):
+    heading = "-----BEGIN OPENSSH PRIVATE " + "KEY-----\n"
+    sample = heading + "c2FtcGxl" * 8
+    origin.push("main", {"old/key.pem": sample})
+    work = await origin.prepared()
+    private = {"deploy.pem": f"{heading}c2hvcnQ=\n", ".env-prod": "A=1", "id_rsa_deploy": "x"}
+    harmless = {"old/key.pem": None, "new/key.pem": sample, ".env_example": "", "id_rsa_a.pub": ""}
+    write(work.path, private | harmless)
+    assert (await work.collect()).findings == dict.fromkeys(private, Problem.PRIVATE_FILE)
+
+
+@pytest.mark.parametrize("committed", [None, "\0other"])
+async def test_agents_own_conflict_without_markers_is_found(origin, committed):
+    work = await origin.prepared()
+    write(work.path, {"a.txt": "stashed\n"})
+    git(work.path, "stash")
+    commit(work.path, {"a.txt": committed})
+    with pytest.raises(AssertionError):
+        git(work.path, "stash", "pop")
+    assert (await work.collect()).findings == {"a.txt": Problem.CONFLICT}
+
+
+async def test_conflict_of_two_new_names_is_found_and_can_be_resolved(origin):
+    work = await origin.prepared()
+    await publish(work, {"a.txt": None, "ours.txt": "one\n"})
+    origin.push("main", {"a.txt": None, "theirs.txt": "one\n"})
+    await work.prepare()
+    assert {*(await work.collect()).findings} == {"ours.txt", "theirs.txt"}
+
+    await work.prepare()
+    git(work.path, "add", "theirs.txt")
+    await publish(work, {"ours.txt": None})
+    assert origin.files(work.branch) == ["theirs.txt"]
+
+
+async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
+    def point_submodule(branch, digit):
+        git(origin.person, "fetch", str(origin.bare), branch)
+        git(origin.person, "checkout", "--detach", "FETCH_HEAD")
+        git(origin.person, "update-index", "--add", "--cacheinfo", f"160000,{digit * 40},lib")
+        git(origin.person, "commit", "-m", "Move the submodule")
+        git(origin.person, "push", str(origin.bare), f"HEAD:refs/heads/{branch}")
+
+    point_submodule("main", "1")
+    work = await origin.prepared()
+    await publish(work, {"b.txt": "b"})
+    point_submodule(work.branch, "2")
+    point_submodule("main", "3")
+    assert await work.prepare() == ("lib",)
+    assert (await work.collect()).findings == {"lib": Problem.CONFLICT}

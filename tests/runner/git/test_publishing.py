@@ -9,7 +9,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.workspace import PullClosed, Refused
+from bot.runner.git.workspace import NeedsPerson, PullClosed, Refused
 from bot.runner.pulls import PullRequest
 from tests.runner.git.origin import Origin, commit, git, publish, write
 
@@ -162,3 +162,58 @@ async def test_workspace_of_an_earlier_version_publishes_only_its_unpushed_chang
 
     assert origin.files(work.branch) == ["a.txt", "b.txt", "theirs.txt"]
     assert ".env" not in git(origin.bare, "log", "--all", "--name-only")
+
+
+async def test_agent_that_amends_the_pushed_commit_gets_its_files_published(origin):
+    work = await origin.prepared()
+    await publish(work, {"b.txt": "b", "debug.txt": "debug"})
+    write(work.path, {"b.txt": "better", "debug.txt": None})
+    git(work.path, "commit", "--all", "--amend", "--no-edit")
+    await publish(work)
+    assert git(origin.bare, "show", f"{work.branch}:b.txt") == "better"
+    assert origin.files(work.branch) == ["a.txt", "b.txt"]
+
+
+@posix
+async def test_push_that_never_arrived_is_repeated_after_a_persons_commit(origin):
+    work = await origin.prepared()
+    await publish(work, {"b.txt": "b"})
+    hook = origin.bare / "hooks/pre-receive"
+    write_script(hook, "kill -9 $PPID")
+    with pytest.raises(Outage):
+        await publish(work, {"c.txt": "c"})
+    hook.unlink()
+    origin.push(work.branch, {"theirs.txt": "theirs"})
+
+    await publish(await origin.prepared())
+
+    assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt", "theirs.txt"]
+
+
+@posix
+async def test_push_whose_answer_was_lost_stays_removed_when_a_person_removes_it(origin):
+    work = await origin.prepared()
+    await publish(work, {"b.txt": "b"})
+    hook = origin.bare / "hooks/reference-transaction"
+    write_script(hook, '[ "$1" != committed ] || kill -9 $PPID')
+    with pytest.raises(Outage):
+        await publish(work, {"private.txt": "private"})
+    hook.unlink()
+    assert "private.txt" in origin.files(work.branch)
+    git(origin.bare, "branch", "--force", work.branch, f"{work.branch}~")
+
+    await publish(await origin.prepared(), {"c.txt": "c"})
+
+    assert origin.files(work.branch) == ["a.txt", "b.txt", "c.txt"]
+
+
+async def test_held_work_that_a_person_pushed_and_trimmed_does_not_come_back(origin):
+    work = await origin.prepared()
+    with pytest.raises(NeedsPerson) as held:
+        await publish(work, {".github/workflows/ci.yml": "on: fork\n", "private.txt": "private"})
+    git(work.shared.parent, "push", str(origin.bare), str(held.value).split()[-1].strip("'\""))
+    origin.push(work.branch, {"private.txt": None})
+
+    await publish(await origin.prepared(), {"b.txt": "b"})
+
+    assert origin.files(work.branch) == ["a.txt", "b.txt"]
