@@ -201,3 +201,9 @@ async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
     point_submodule("main", "3")
     assert await work.prepare() == ("lib",)
     assert (await work.collect()).findings == {"lib": Problem.CONFLICT}
+
+
+async def test_secret_in_the_name_of_a_file_is_found_and_masked(origin):
+    work = await origin.prepared(rules=Rules(Secrets([KEY])))
+    with pytest.raises(Refused, match=r"^\*\*\*\.json holds a secret"):
+        await publish(work, {f"{KEY}.json": "{}"})
