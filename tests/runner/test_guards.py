@@ -32,6 +32,12 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: Machine)
     assert resumed.claim.progress.seconds == 0
 
 
+async def test_work_that_fails_the_tests_is_not_pushed(machine: Machine) -> None:
+    attempt = await machine.claim_issue("echo new > table.txt", test="false")
+    assert (await attempt.run()).ending is Ending.TESTS_FAILED
+    assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
+
+
 async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
     machine: Machine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
