@@ -261,6 +261,21 @@ secrets = st.builds(
 )
 
 
+@pytest.mark.parametrize(
+    "texts",
+    [
+        ("Depends on gerivdb/Vault#7",),
+        ("Depends on typo#7",),
+        ("- [ ] #7\n- [ ] Friend#1", "- [ ] #7\n- [ ] Friend#1\n\nFriend#1 → #7"),
+    ],
+)
+def test_proposal_counts_an_item_that_is_blocked_without_a_new_link(texts):
+    edits = tuple(("anna", -30, text) for text in texts)
+    said = (("anna", 29, "Depends on typo#1"), *edits)
+    written = seen(Open(adopted=False, said=said), Secret())
+    assert "items with the label `blocked`: 2" in written[-1]
+
+
 @given(opened, secrets, secrets)
 @example(Open(said=(("tom", 29, "/ecos status Vault#7"),)), Secret(), Secret(exists=False))
 @example(
@@ -279,6 +294,18 @@ secrets = st.builds(
 @example(
     Open(adopted=False, said=(("anna", 29, "Depends on gerivdb/Vault#7"),)),
     Secret(doings=("rename",)),
+    Secret(exists=False),
+)
+@example(
+    Open(
+        adopted=False,
+        said=(
+            ("anna", 29, "Depends on gerivdb/Vault#7"),
+            ("anna", -30, "Depends on gerivdb/Vault#7"),
+            ("anna", 29, "See gerivdb/Vault#7."),
+        ),
+    ),
+    Secret(),
     Secret(exists=False),
 )
 @example(

@@ -16,12 +16,13 @@ from bot.record.inbound import (
     ItemTransferred,
     RepositoryChanged,
 )
-from bot.record.link import Link
-from bot.state import repo_settings
+from bot.record.link import Link, Origin
+from bot.record.text import Span
+from bot.state import repo_settings, table
 from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.claims import HOLDING, closed_by, taken
 from bot.state.feature_tables.holds import HOLDS
-from bot.state.feature_tables.plans import TRACKED
+from bot.state.feature_tables.plans import ENTRIES, OVERRULED, TRACKED
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.model import State
 from bot.state.visibility import may_know
@@ -70,8 +71,8 @@ def _taken(changed: Changes) -> Iterator[IssueId]:
     """The issues whose holder or stage changed."""
     before, after = changed.before, changed.after
     items = {one for pull in changed.faces for one in closed_by(pull, after)}
-    for table in (*HOLDING, *HOLDS):
-        items.update(table.changed(before, after))
+    for holding in (*HOLDING, *HOLDS):
+        items.update(holding.changed(before, after))
     return (one for one in items if taken(one, before) != taken(one, after))
 
 
@@ -114,8 +115,32 @@ def _proposals(changed: Changes) -> set[IssueId]:
             len(places) > 1
             or changed.readers.hear(place.repo)
             or any(changed.shows(moved, place) for moved in changed.moved)
+            or any(
+                changed.readers.know((item.repo,), place.repo) for item in _find_reworded(changed)
+            )
         )
     }
+
+
+def _find_reworded(changed: Changes) -> Iterator[IssueId]:
+    """Find the items whose texts may block other work now, although no link changed.
+
+    Only the words are compared, since what they lead to may be hidden.
+    """
+    states = changed.before, changed.after
+    for origin in table.changed(changed.before.statements, changed.after.statements):
+        before, after = (_list_blocking_words(origin, state) for state in states)
+        if before != after:
+            yield origin.item
+    for plan in ENTRIES.changed(*states):
+        if _body(plan, changed.before) != _body(plan, changed.after):
+            yield plan
+    yield from OVERRULED.changed(*states)
+
+
+def _list_blocking_words(origin: Origin, state: State) -> list[Span]:
+    statement = state.statements.get(origin)
+    return [blocker.words for blocker in statement.blockers] if statement else []
 
 
 def _tampered(inbound: CommentWritten, before: Situation) -> bool:
