@@ -1,6 +1,6 @@
 """Who calls an operation, and the state as far as this caller may see it."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from immutables import Map
 
@@ -14,14 +14,16 @@ from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.inputs import command_answer, name_lookup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
-from bot.record.link import Provenance
+from bot.record.link import Origin, Provenance
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.approvals import DESCRIPTION, bot_editors
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Claim, Holder, taken
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
+from bot.work.reasons import Reason
 from bot.work.status import Work
 from bot.work.texts import reason_words
 
@@ -130,9 +132,29 @@ class Caller(Passages):
             row["pull_request"] = str(self.name(held.pull))
         standing = (work or self.work()).standing(item)
         reasons = [
-            str(reason_words(reason, self.name, words=self.words)) for reason in standing.reasons
+            str(reason_words(self._screen_quotes(item, reason), self.name, words=self.words))
+            for reason in standing.reasons
         ]
         return {**row, "work_status": standing.status.value, "reasons": reasons}
+
+    def _screen_quotes(self, item: IssueId, reason: Reason) -> Reason:
+        """Return ``reason`` without its quotes, unless the issue that has them is known to be a maintainer's text.
+
+        A maintainer who ticks a box in an outsider's plan makes its order count, but has not approved its words.
+        """
+        if not reason.quotes:
+            return reason
+        written_in = reason.plan or reason.through or item
+        issue = self.state.items.get(written_in)
+        statement = self.state.statements.get(Origin(written_in))
+        is_by_maintainer = (
+            issue is not None
+            and statement is not None
+            and statement.provenance.by == issue.author.id
+            and statement.provenance.right.covers(Permission.TRIAGE)
+            and not bot_editors(written_in, DESCRIPTION, self.state)
+        )
+        return reason if is_by_maintainer else replace(reason, quotes=())
 
     async def provenance(self, repo: RepoId) -> Provenance:
         """Who acts, in one of ``works``. An agent has its user's id and right, and a name that no person can have."""

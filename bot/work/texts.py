@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable
 from bot.record.text import Span, Words
 from bot.state.feature_tables.claims import MOST_LAPSES, Taken
 from bot.text.escape import quoted
+from bot.text.hidden import without_hidden
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 from bot.work.reasons import Reason, Standing, Status
@@ -46,7 +47,8 @@ def reason_words(
 
 def _quote_spans(spans: Iterable[Span], words: Words, language: Language) -> Markdown:
     """Quote the first ``spans`` as code; nothing if their texts are erased."""
-    found = ((words(span.text) or "")[span.start : span.end] for span in spans)
+    written = ((words(span.text) or "")[span.start : span.end] for span in spans)
+    found = map(without_hidden, written)
     quotes = [Markdown(quoted(quote)) for quote in dict.fromkeys(found) if quote]
     return TEXTS[language].some(names=Markdown(", ").join(quotes[:NAMED]), more=len(quotes[NAMED:]))
 
