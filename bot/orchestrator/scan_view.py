@@ -88,6 +88,6 @@ def _has_list(item: IssueId, work: Work) -> bool:
         else:
             found = filter(None, map(work.state.items.get, entry.items))
             listed.update(one.id for one in found if one.kind is ItemKind.ISSUE)
-        if entry.loose or entry.in_passing:
+        if entry.is_inferred:
             listed.difference_update(work.near(item).needed_by.keys() & entry.items)
     return len(listed) >= LISTED and len(listed & work.near(item).named.keys()) >= LISTED

@@ -180,6 +180,11 @@ class PlanEntry:
     requires_unresolved: bool = False
     """It waits for an item that was not found."""
 
+    @property
+    def is_inferred(self) -> bool:
+        """Whether its items are parts only by inference, which a statement outranks."""
+        return self.loose or self.in_passing
+
 
 @dataclass(frozen=True, slots=True)
 class PlanStep:

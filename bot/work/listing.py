@@ -77,8 +77,7 @@ class _Reader:
     def _add_entry(self, position: int, entry: PlanEntry, unnamed: list[IssueId]) -> None:
         listing = self._listing
         named = self._near.named
-        is_inferred = entry.loose or entry.in_passing
-        items = [item for item in entry.items if self._may_be_part(item, is_inferred=is_inferred)]
+        items = [item for item in entry.items if self._may_be_part(item, entry)]
         needed = {
             item: named[item] for item in entry.requires if item in named and item not in items
         }
@@ -87,7 +86,7 @@ class _Reader:
             for dependency in needed:
                 listing.required_by.setdefault(dependency, []).append(item)
             listing.naming.setdefault(item, []).append(entry)
-            if not is_inferred:
+            if not entry.is_inferred:
                 listing.stated.add(item)
         counted = replace(
             entry,
@@ -129,15 +128,17 @@ class _Reader:
                 self._listing.matched.add(part)
         return found
 
-    def _may_be_part(self, item: IssueId, *, is_inferred: bool) -> bool:
+    def _may_be_part(self, item: IssueId, entry: PlanEntry) -> bool:
         """Whether a listed ``item`` is work of the plan: a list may also name the parent, or siblings."""
         near = self._near
         if item in near.parts or item in near.served_by:
             return True
         if item not in near.named or item in near.parents:
             return False
-        if is_inferred and item in near.needed_by:
+        if entry.is_inferred and item in near.needed_by:
             return False  # As a part it would not wait for the plan.
+        if entry.is_inferred and entry.citing and item in near.needs:
+            return False  # As a part it would not hold up the other parts.
         theirs = ENTRIES.of(self._graph.state).get(item) if item in near.named_by else None
         is_mutual = theirs is not None and any(
             self._plan in entry.items for entry in theirs.entries

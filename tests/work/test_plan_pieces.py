@@ -111,6 +111,12 @@ def test_inferred_part_still_waits_for_the_issue_that_it_depends_on(text):
     assert harness.explain(STORE) == f"blocked; waits for {PLAN}"
 
 
+def test_blocker_that_the_scope_cites_is_no_part_and_holds_the_parts():
+    harness = PlanHarness("Depends-On: #32\n\n## Scope\n- #32 has the tables", sub_issues=(SELL,))
+    assert harness.explain(SELL).startswith(f"blocked; waits for {STORE}")
+    assert "0 of 1 done" in harness.read_rollup()
+
+
 def test_status_calls_a_listed_issue_a_part():
     harness = PlanHarness("For March.\n\n- [ ] #32")
     harness.says("anna", STORE, "/ecos status")
