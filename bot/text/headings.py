@@ -42,12 +42,15 @@ _TOPICS = (
         _words(
             r"""(acceptance|success|exit|completion|done|release|validation) (criteria|criterion|conditions),
             definition (of|de|du) \W*(done|ready|fini|termine), conditions of satisfaction,
-            (criteres?|regles?|conditions?) (d ?|de )(acceptation|succes|reussite|validation|sortie|fin|completion),
+            (criteres?|regles?|conditions?) (d ?|de )(accepta\w+|succes|reussite|validation|sortie|fin|completion),
+            criteres? de (recette|completude), quality gates,
             (validation|verification|acceptance|review|qa|sign ?off) check ?list,
             (check ?list|liste) de (validation|verification|recette), proof of life,
             ^\W*(done|complete|termine|fini) (when|quand|lorsque)\W*$,
-            ^\W*(\w+ )?sign ?offs?\W*$,
+            ^\W*(\w+ ((&|and) )?)?sign ?offs?( required)?\W*$,
+            ^\W*(acceptance (tests|scenarios)|tests d ?acceptation)\W*$,
             ^\W*(final |global |manual |tests? (&|and|et) )?(validations?|verifications?)( finales?| steps)?\W*$,
+            ^\W*validations? (technique|fonctionnelle)s?\W*$,
             ^\W*(acceptance|acceptation|criteria|criteres|ac|dod|approvals?|approbations?|recette)\W*$,
             ^\W*(test plan|plan de tests?|success metrics|how to (test|verify))\W*$"""
         ),

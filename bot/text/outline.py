@@ -290,6 +290,8 @@ class _Reader:
             ticked = box in "xX" if box else None
             unknown = find_unknown_roles(line, self.source, self.grammar)
             leads = first or Role.FIRST in unknown
+            is_history = ticked and self._topic() is Topic.REMARKS
+            tracks = box and leads and not is_history
             self.entries[place] = replace(
                 self.entries[place],
                 ticked=ticked,
@@ -297,7 +299,7 @@ class _Reader:
                 counts=counts,
                 goal=not box and not stands and self._is_goal([line]),
                 in_passing=not leads,
-                citing=not (box and leads) and self._is_citing(explicit=leads or bool(box)),
+                citing=not tracks and self._is_citing(explicit=leads or bool(box)),
                 unknown=Role.FIRST in unknown or (Role.APART in unknown and not first),
             )
             self.open.append((line.depth, place))

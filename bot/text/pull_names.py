@@ -42,6 +42,10 @@ _CITING_BEFORE = re.compile(
 _CITING_AFTER = re.compile(r"(?i)\s*follow[ -]?ups?\b")
 
 _BRANCH_NUMBER = re.compile(r"(?i)(?:^|[/_#-])(?:issue|gh|bug|fix)?0*([1-9][0-9]{0,8})(?=$|[/_-])")
+_ISSUE_NUMBER = re.compile(
+    r"(?i)(?:(?:^|[/_-])(?:issue|ticket|gh)[/_-]?|#)0*([1-9][0-9]{0,8})(?=$|[/_-])"
+)
+_DATE = re.compile(r"20[0-9]{2}[_-]?[01][0-9][_-]?[0-3][0-9](?![0-9])")
 _OTHER_NUMBERED = re.compile(
     r"(?i)(?:^|[/_-])(?:phase|step|[ée]tape|part(?:ie)?|sprint|patch|v|version|revert|follow-?up|after)$"
 )
@@ -83,7 +87,10 @@ def _may_mean_work(statement: LinkStatement) -> bool:
 
 
 def read_branch_number(branch: str) -> int:
-    """Return the first number in the name of ``branch`` that may be an issue's, as in ``fix/12-totals``; else 0."""
+    """Return the number that ``branch`` calls an issue, else the first that may be one (``fix/12-sum``), else 0."""
+    branch = _DATE.sub("date", branch)
+    if called_issue := _ISSUE_NUMBER.search(branch):
+        return int(called_issue[1])
     for match in _BRANCH_NUMBER.finditer(branch):
         if not _OTHER_NUMBERED.search(branch, 0, match.start()):
             return int(match[1])

@@ -88,6 +88,6 @@ def _is_short_for(short: Wording, long: Wording) -> bool:
     main = set(long.head if explains else long.words)
     if main.difference(short.words) & _OTHER_WORK:
         return False
-    if short.words in (long.words, long.head) or len(short.words) > 3:
+    if set(short.words) in (set(long.words), set(long.head)) or len(short.words) > 3:
         return True
     return len(short.words) > 1 and 2 * len(main.intersection(short.words)) > len(main)

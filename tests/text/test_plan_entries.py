@@ -158,6 +158,13 @@ def test_what_an_entry_says_of_its_work_is_no_link_of_the_plan(
         '## Définition de "Done"',
         "## Checklist de validation",
         "## Proof-of-Life",
+        "## Acceptance tests",
+        "## Critères de recette",
+        "## Tests d'acceptation",
+        "## Validation technique",
+        "## Review & sign-off",
+        "## Sign-offs required",
+        "## Quality gates",
     ],
 )
 def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
@@ -174,6 +181,8 @@ def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
         ("## Roadmap\n- Cart (#1)", True),
         ("## Birds\n| Issue | Status |\n|-|-|\n| #1 | open |", True),
         ("## Scope\n- #1 Cart", False),
+        ("## Scope\n- [x] #1 Cart", True),
+        ("## Background\n- [x] #1 Cart", False),
         ("## Implementation\n- Reuse the cart (#1)", False),
         ("## Changelog\n### Features\n- #1 Cart", False),
         ("## Birds\n| Finding | Caught |\n|-|-|\n| #1 | no |", False),

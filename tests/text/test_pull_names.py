@@ -74,6 +74,10 @@ def test_title_that_only_cites_an_issue_claims_nothing(title: str) -> None:
         ("mira-patch-1", 0),
         ("revert-12-totals", 0),
         ("oauth2", 0),
+        ("feat/utf-8-issue-12", 12),
+        ("2026-01-03-fix-12", 12),
+        ("mira/2026-01-03/12-totals", 12),
+        ("12-fix-404", 12),
     ],
 )
 def test_branch_name_gives_its_first_number_that_may_be_an_issue(branch: str, number: int) -> None:

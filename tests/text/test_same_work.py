@@ -14,6 +14,7 @@ from bot.text.same_work import measure_likeness, read_wording
         ("Store wish lists — one table, no cache", "Store the wish list", True),
         ("Share a wish list", "Share a wish list by link", True),
         ("T1.2 — Schema", "T1.2: Tables and schema for orders", True),
+        ("Write docs", "docs: write the docs", True),
         ("Exporter les factures", "Export des factures", True),
         ("Export all open orders as CSV", "Import all open orders as CSV", False),
         ("Test the search index", "Search index", False),

@@ -7,9 +7,12 @@ from bot.text.order.names import Names, Nodes, Pair
 from bot.text.order.sections import Section
 
 ARROW = re.compile(
-    r"(?<![-=─<])(?:[-=─]{1,99}[>►▶→]|[→⟶⇒➔➜➡►]|(?P<back>[←⟵◄]─{0,99}|<-{1,99}(?![->])))"
+    r"(?<![-=─—–<])(?:[-=─—–]{1,99}[>►▶→]|[→⟶⇒⟹⇨↦➔➜➝➞➡►]|:arrow_right:"
+    r"|(?P<back>[←⟵◄]─{0,99}|<-{1,99}(?![->])))"
 )
-STEP = re.compile(rf"{ARROW.pattern}|\b(?:(?:and )?then|puis|ensuite|followed by)\b")
+STEP = re.compile(
+    rf"{ARROW.pattern}|\b(?:(?:and )?then|finally|puis|ensuite|(?:et )?enfin|followed by)\b"
+)
 _SIGNS = re.compile(r"\W*")
 _SHORT_TITLE = re.compile(r"[^.;:()]{0,50}\(")
 """The words before the name in "Write the parser (#3)"."""

@@ -4,18 +4,21 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import cache
-from itertools import islice, product
+from itertools import chain, islice, product
 
 from bot.text.order.names import Names, Nodes, Pair
 from bot.text.order.wording import AFTER
 
 MOST_EDGES = 500
 """Mermaid's own default limit."""
+MOST_MEMBERS = 100
+"""The most nodes of one subgraph that are looked up."""
 _FLOWCHART = re.compile(r"\s*(?:graph|flowchart)\b")
 _NODE = re.compile(r"""\b(\w+) ?[\[({]{1,3}("[^"]*"|[^\[\]{}()]*)[\])}]{1,3}(?::::\w+)?""")
 _EDGE = re.compile(
     r"(?<![-=<.])(?:(?:--|==|-\.) ([^>]{1,60}?) )?[-=.]{2,9}> ?(?:\|([^|]{0,60})\|)?"
 )
+_SUBGRAPH = re.compile(r"\s*subgraph +(\w+)")
 _NO_ORDER = re.compile(r"relat|option|parall|part of|contains|\bsee\b|\bliee?\b", re.IGNORECASE)
 _NUMBERED = re.compile(r"(?i:i|issue|n)?_?([0-9]+)")
 
@@ -25,7 +28,13 @@ def read_flowchart(rows: Sequence[str], names: Names) -> Iterator[tuple[int, Pai
     if not any(map(_FLOWCHART.match, rows)):
         return
     labels = {node[1]: node[2] for row in rows for node in _NODE.finditer(row)}
-    find_work = cache(lambda key: _look_up(key, labels.get(key, ""), names))
+    members = _read_subgraphs(rows)
+
+    @cache
+    def find_work(key: str) -> Nodes:
+        inner = (_look_up(member, labels.get(member, ""), names) for member in members.get(key, ()))
+        return tuple(chain(*inner)) or _look_up(key, labels.get(key, ""), names)
+
     earlier_keys = defaultdict[str, dict[str, int]](dict)
     for index, earlier, later in islice(_read_edges(rows), MOST_EDGES):
         earlier_keys[later].setdefault(earlier, index)
@@ -38,6 +47,22 @@ def read_flowchart(rows: Sequence[str], names: Names) -> Iterator[tuple[int, Pai
             elif key not in seen:  # The order passes through a node that names no work.
                 ahead += ((earlier, index) for earlier in earlier_keys.get(key, ()))
             seen.add(key)
+
+
+def _read_subgraphs(rows: Sequence[str]) -> dict[str, list[str]]:
+    """Read the keys of the nodes in each subgraph. An edge at a subgraph is about all of them."""
+    members: dict[str, dict[str, None]] = {}
+    enclosing: list[str] = []
+    for row in rows[:MOST_EDGES]:
+        if subgraph := _SUBGRAPH.match(row):
+            enclosing.append(subgraph[1])
+        elif row.strip(" \t;") == "end":
+            del enclosing[-1:]
+        elif enclosing:
+            without_labels = _EDGE.sub(" ", _NODE.sub(r"\1", row).partition("%%")[0])
+            keys = dict.fromkeys(re.findall(r"\w+", without_labels))
+            members.setdefault(enclosing[-1], {}).update(keys)
+    return {subgraph: [*keys][:MOST_MEMBERS] for subgraph, keys in members.items()}
 
 
 def _read_edges(rows: Sequence[str]) -> Iterator[tuple[int, str, str]]:

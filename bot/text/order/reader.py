@@ -13,7 +13,7 @@ from bot.text.order.mermaid import read_flowchart
 from bot.text.order.names import Names, Pair
 from bot.text.order.sections import LONGEST, Passage, Sections
 from bot.text.order.sequences import Sequences
-from bot.text.order.wording import AFTER, RELATION, read_dependencies
+from bot.text.order.wording import AFTER, may_state_dependency, read_dependencies
 from bot.text.relations import Grammar, unaccented
 from bot.text.roles import Role, roles
 
@@ -60,7 +60,7 @@ def read_order(document: Document, grammar: Grammar, outline: Outline) -> list[O
 def may_state_order(source: str) -> bool:
     """Whether a text without a list may put the items that it names in order. It needs no parser."""
     return most_mentions(source) > 1 and bool(
-        STEP.search(source) or RELATION.search(unaccented(source))
+        STEP.search(source) or may_state_dependency(unaccented(source))
     )
 
 
@@ -139,10 +139,24 @@ def _read_block(language: str, rows: list[str], names: Names) -> Iterator[tuple[
     if language == "mermaid":
         yield from read_flowchart(rows, names)
     elif language in ("", "text", "txt", "plain", "plaintext", "ascii"):
-        for index, row in enumerate(rows):
+        for index, row in enumerate(_complete_rows(rows)):
             only_numbers = not re.search(r"[a-z]", row)
             # Two blanks between names separate the columns of a drawing.
             for chain in re.split(r"(?<=[\w)]) {2,}(?=[\w#])", row):
                 for pair in read_arrows(chain, names, None, about_order=only_numbers):
                     yield index, pair
         yield from read_drawing(rows, names)
+
+
+def _complete_rows(rows: list[str]) -> Iterator[str]:
+    """Put the start of the chain above before each row that begins with an arrow.
+
+    The row may continue that chain or branch off it. Either way, it comes after the chain's start.
+    """
+    start = ""
+    for row in rows:
+        if ARROW.match(row.lstrip()):
+            yield f"{start} {row.lstrip()}"
+        else:
+            start = ARROW.split(row)[0].strip()
+            yield row

@@ -1,5 +1,6 @@
 """The tree of a plan's headings, groups, list entries and table rows, each with the work in it."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
@@ -19,6 +20,8 @@ _INTRODUCTION = 7
 """The level of a line that introduces a list. Headings have lower levels, and entries higher ones."""
 _ROW = 1_000
 """The level of a table's row."""
+_BOLD_WITH_REMARK = re.compile(r"\*\*[^*]{1,120}\*\* (?:\(|[—–-] )")
+"""The start of "**Wave 2** (after wave 1)"."""
 
 
 @dataclass(slots=True, eq=False)
@@ -80,7 +83,7 @@ class Sections:
         elif marker:
             self._begin(_INTRODUCTION + line.depth, line)
             self._open[-1].number = marker["number"] or ""
-        elif not line.depth and is_introduction(line, self._source):
+        elif not line.depth and self._introduces_list(line):
             self._begin(_INTRODUCTION, line)
         else:
             is_title = False
@@ -89,6 +92,10 @@ class Sections:
         section = self._open[-1]
         text = section.title if is_title else self._read_text(line)
         self.passages.append(Passage(text, line.start, line.end, section, is_title))
+
+    def _introduces_list(self, line: Line) -> bool:
+        has_remark = _BOLD_WITH_REMARK.match(self._source, line.start, line.end)
+        return bool(has_remark) or is_introduction(line, self._source)
 
     def _add_table(self, table: Sequence[Sequence[Line]]) -> None:
         self._close(_INTRODUCTION + 1)

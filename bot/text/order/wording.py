@@ -13,14 +13,25 @@ def compile_words(pattern: str) -> re.Pattern[str]:
 
 
 AFTER = compile_words(
-    r"""\b(?:after|once|follows|depends?(?:[ -]on| de| du| des)?|depend[ae]nc(?:y|ies|es?)|deps|requires?|needs?
-    |(?:blocked|gated)[ -](?:by|on|until)|waits? (?:for|on)|builds on|prerequis(?:ites?)?|(?:starts?|begins?) when
-    |(?:can ?not|can't|not) (?:start|begin) (?:until|before)|apres|une fois|necessite|requiert|attend|bloquee? par)\b"""
+    r"""\b(?:after|once|follows|depend(?:s|ent)?(?:[ -]on| de| du| des)?|depend[ae]nc(?:y|ies|es?)|deps|requires?|needs?
+    |(?:blocked|gated)[ -](?:by|on|until)|wait(?:s|ing)? (?:for|on|until)|(?:builds?|relies|rely) on
+    |prerequis(?:ites?)?(?! for| pour)
+    |(?:starts?|begins?) when|apres|une fois|necessite(?:nt)?|requiert|attend(?:ent)?|bloquee?s? par)\b"""
 )
-RELATION = compile_words(
-    rf"""(?:(?P<after>{AFTER.pattern})|\b(?:before|(?:un)?blocks|gates|precedes?|avant|(?:de)?bloque)\b)
-    [ :({{]*(?:(?:the|all|both|of|completion|starting|la|le|les|que|fin|de) |l['’])*"""
+_BEFORE = compile_words(
+    r"""\b(?:before|(?:un)?blocks?|unlocks?|gates|precedes?|prerequis(?:ites?)? (?:for|pour)
+    |avant|(?:de)?bloque(?:nt)?)\b"""
 )
+_RELATION = compile_words(
+    rf"""(?:(?P<after>{AFTER.pattern})|{_BEFORE.pattern})
+    [ :({{]*(?:(?:the|all|both|of|completion|starting|commencer|la|le|les|que|fin|de) |l['’])*"""
+)
+_NOT_UNTIL = compile_words(
+    r"""\b(?:(?:(?:do|does|can|must|should|will) ?(?:not|n?['’]t)|never) (?:be )?(?:start(?:ed)?|begin|merged?|land)
+    |ne (?:peut |peuvent |doit |doivent )?(?:pas )?(?:commenc|demarr|fusionn)\w+(?: pas)?)
+    (?P<work>(?: [^ ,;]{1,40}){0,3}?) (?:until|before|avant|qu['’]apres)\b"""
+)
+"""Matches "do not start A2 until", which says "A2 after"."""
 _DENIAL = compile_words(
     r"(?:\b(?:not|no|never|without|ne|sans|pas|ideally|maybe)\b|n['’]t)[^,;:.()]{0,20}$"
 )
@@ -31,19 +42,25 @@ _PERMISSION = compile_words(
 )
 _CHAINED = compile_words(r" |,? (?:which|qui) ")
 _CHOICE = compile_words(r",? (?:or|ou)\b")
-_CLAUSE_END = compile_words(
-    rf"(?<=[.;?]) |(?<=[0-9])(?:,|,? (?:and|et)) (?=(?:\w+ )?\S*[0-9] (?:{AFTER.pattern}|before|avant|blocks))"
+SENTENCE_END = re.compile(r"(?<=[.;?]) ")
+_NEW_SUBJECT = compile_words(
+    rf"(?<=[0-9])(?:,|,? (?:and|et)) (?=(?:\w+ )?\S*[0-9] (?:{AFTER.pattern}|before|avant|blocks))"
 )
-"""Also ends a clause before a new subject: "A2 needs A1, A4 needs A3"."""
-_BEFORE_SUBJECT = re.compile(r"(?:[^:]{0,40}:)?\W*(?:\w+\W+){0,2}")
+"""Ends a clause that has its relation already: "A2 needs A1, A4 needs A3", but not "A2 and A3 need A1"."""
+_BEFORE_SUBJECT = re.compile(r"(?:[^:]{0,40}:)?\W*(?:[Ii]l faut )?(?:\w+\W+){0,2}")
+
+
+def may_state_dependency(text: str) -> bool:
+    """Whether :func:`read_dependencies` may find anything in ``text``, which has no accents."""
+    return bool(_RELATION.search(text) or _NOT_UNTIL.search(text))
 
 
 def read_dependencies(passage: Passage, names: Names) -> Iterator[Pair]:
     """Read what the passage says comes after or before something else."""
-    for sentence in _CLAUSE_END.split(passage.text):
+    for sentence in _split_clauses(_NOT_UNTIL.sub(r"\g<work> after", passage.text)):
         if sentence.endswith("?") or _PERMISSION.search(sentence):
             continue
-        relations = [*RELATION.finditer(sentence)]
+        relations = [*_RELATION.finditer(sentence)]
         groups = names.find_groups(sentence, passage.section) if relations else []
         for relation in relations:
             other = next((group for group in groups if group.begin == relation.end()), None)
@@ -55,6 +72,16 @@ def read_dependencies(passage: Passage, names: Names) -> Iterator[Pair]:
             subject = _find_subject(passage, sentence, relations, relation, groups)
             if subject:
                 yield (other.nodes, subject) if relation["after"] else (subject, other.nodes)
+
+
+def _split_clauses(text: str) -> Iterator[str]:
+    for sentence in SENTENCE_END.split(text):
+        begin = 0
+        for joint in _NEW_SUBJECT.finditer(sentence):
+            if _RELATION.search(sentence, begin, joint.start()):
+                yield sentence[begin : joint.start()]
+                begin = joint.end()
+        yield sentence[begin:]
 
 
 def _find_subject(

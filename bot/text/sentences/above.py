@@ -25,6 +25,8 @@ _COUNTED = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
 _LABEL_WORDS = 3
 """A line with more words is a sentence, and so is one that points to its list."""
 _POINTING = frozenset(("these", "following", "below", "ces", "ceux", "suivants", "dessous"))
+_DEMANDING = frozenset(("must", "first", "before"))
+"""With one of these, "Related work" still leads into blockers."""
 _NO_BLOCKERS = re.compile(
     r"^(?:none|nothing|n / a|no|aucune?|rien|neant)(?: \w+){0,3}(?: [^\w:]|$)"
     r"|\b(?:no longer|no[nt]?|t|nothing|used to|previously|pas|plus)(?: an?| be| hard| strictly)* "
@@ -194,7 +196,8 @@ def _sets_aside(line: Line, own: Over | None, *, under_heading: bool) -> bool:
     reverses = own is not None and own.word == NEEDED and about_this
     if reverses or _NO_BLOCKERS.search(" ".join(words)):
         return True
-    if words[:1] == ["related"] or words[:2] in (["see", "also"], ["voir", "aussi"]):
+    cites = words[:1] == ["related"] or words[:2] in (["see", "also"], ["voir", "aussi"])
+    if cites and _DEMANDING.isdisjoint(words):
         return True
     if sum(word.isalnum() for word in words) > _LABEL_WORDS or not _POINTING.isdisjoint(words):
         return False

@@ -40,7 +40,10 @@ _SUBJECT = (
     r"(?:(?:this|it|ceci|c|ce|cette) (?:(?:issue|ticket|pr|pull request|task|work|tache) )?)?"
     r"(?:(?:is|s|est|fait|constitue|implements|implemente|il s agit de) )?(?:(?:the|an?|l[ea]?|une?) )?"
 )
-_PIECE = r"(?:step|part|phase|stage|slice|wave|milestone|track|task|etape|lot|volet|partie|vague|jalon|tache)s? "
+_PIECE = (
+    r"(?:step|part|phase|stage|slice|wave|milestone|track|workstream|story|task"
+    r"|etape|lot|volet|partie|vague|jalon|tache)s? "
+)
 _NUMBER = r"(?:[a-z]?\d+[a-z]?|[a-f]|[ivx]+|one|two|three|four|five|une?|deux|trois) "
 _NUMBERS = rf"{_NUMBER}(?:(?:(?:[./,&]|of|sur|and|et) )?{_NUMBER}){{0,3}}(?:\( [^()\t]*\) )?"
 _CHILD = r"(?:(?:sub|sous|child) ?(?:task|issue|ticket|tache)|child|(?:ticket |tache )?enfant) "
@@ -51,6 +54,7 @@ _PROJECT = r"(?:\w+ ){0,4}(?:plan|migration|rewrite|redesign|rollout|refonte|cha
 _IS_PIECE = (
     rf"(?:(?!step|etape){_PIECE}{_NUMBERS}{_OF}|{_PIECE}{_NUMBERS}{_OF}(?=(?:issue |ticket )?{ITEM}|{_PROJECT})"
     rf"|part of (?=the {ITEM})|parente? (?:epic |issue )?: "
+    rf"|dans le cadre de (?=l {_PLAN})"
     rf"|{_ADJECTIVE}{{0,2}}{_CHILD}(?:{_NUMBERS}|de \w+ )?(?:{_OF}|for |under |pour )"
     rf"|(?:{_ADJECTIVE}{{0,2}}{_PIECE}(?:{_NUMBERS})?|(?:belongs|tracked|appartient|rattachee?|suivie?|s inscrit) )"
     rf"(?:{_OF}|for |in |under |by |to |pour |dans |par |au? )(?=(?:[\w(.]+ ){{0,6}}{_PLAN}))"
