@@ -15,6 +15,7 @@ import httpx
 
 from bot.github.app_auth import ANONYMOUS, AppAuth, Token, UserAuth, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
+from bot.github.evidence.log_download import download_log
 from bot.github.http import API_VERSION, build_transport, decode_json, is_same_origin, remove_token
 from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
 
@@ -116,9 +117,12 @@ class HttpGitHub:
         progress = _Progress(asyncio.timeout(self._timeout))
         try:
             async with progress.timeout:
-                return await self._as_whom(call, progress)
+                outcome = await self._as_whom(call, progress)
         except TimeoutError:
             return NoAnswer(f"no answer within {self._timeout:g} s", sent=progress.sent)
+        if link := _find_log_link(call, outcome):
+            return await download_log(link, self._url)
+        return outcome
 
     async def ask_date(self) -> None:
         """Make a request only for the ``Date`` of its answer. It needs no token, and no rate limit counts it."""
@@ -187,7 +191,7 @@ class HttpGitHub:
 
     def _onward(self, call: Call, url: httpx.URL, outcome: Outcome) -> httpx.URL | None:
         """The target of a redirect, if ecos may follow it: its token must not reach another server."""
-        if call.writes or not isinstance(outcome, Answer):
+        if call.writes or not isinstance(outcome, Answer) or _find_log_link(call, outcome):
             return None
         if outcome.status not in (301, 302, 307, 308):
             return None
@@ -268,6 +272,13 @@ def _ask_veto(request: httpx.Request, call: Call) -> None:
             raise Vetoed(why)
 
     request.extensions["trace"] = trace
+
+
+def _find_log_link(call: Call, outcome: Outcome) -> str | None:
+    """Return the link to a job's log, if GitHub answered with one. It gets no token, even on GitHub's own host."""
+    if call.reads_log and isinstance(outcome, Answer) and outcome.status == 302:
+        return outcome.headers.get("location")
+    return None
 
 
 def _refused(outcome: Outcome) -> TypeGuard[Answer]:

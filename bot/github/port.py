@@ -1,5 +1,6 @@
 """The interface to GitHub: a call goes out, an outcome comes back, and nothing is raised."""
 
+import re
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol
@@ -12,6 +13,7 @@ NOT_MODIFIED = "x-ecos-not-modified"
 """Header of an answer from the client's cache, which GitHub confirmed."""
 REFUSED = "is refused"
 """In the reason of an outcome, if GitHub or ecos refuses the user's token."""
+_JOB_LOG = re.compile(r"/repos/[^/]+/[^/]+/actions/jobs/[0-9]+/logs")
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +41,11 @@ class Call:
     def writes(self) -> bool:
         query = self.body.get("query", "") if self.path == GRAPHQL and self.body else ""
         return self.method not in ("GET", "HEAD") and not query.startswith("query")
+
+    @property
+    def reads_log(self) -> bool:
+        """Whether it asks for the log of a job. The body of a good answer is then a text: see ``evidence/``."""
+        return _JOB_LOG.fullmatch(self.path) is not None
 
 
 @dataclass(frozen=True, slots=True)

@@ -26,6 +26,7 @@ _FLAGS = "|".join(
     "\U0001f3f4" + "".join(chr(0xE0000 + ord(letter)) for letter in f"{region}\x7f")
     for region in ("gbeng", "gbsct", "gbwls")
 )
+_TERMINAL_ESCAPE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))")
 _UNUSUAL = re.compile(rf"{_FLAGS}|[^\t\n\r -~]")
 """These three flags are the only emoji with tag characters, which can otherwise spell out any text."""
 _IGNORABLE = re.compile("[\u17b4\u17b5\u180b-\u180f\u2065\ufff0-\ufff8\U000e0000-\U000e0fff]")
@@ -42,6 +43,11 @@ def without_hidden(source: str) -> str:
     """``source`` without HTML comments and invisible characters. A comment in code is visible, so it stays."""
     # Comments go first: an invisible character can keep a fence from being one.
     return without_invisible(_without_comments(source))
+
+
+def without_escapes(output: str) -> str:
+    """Remove the sequences with which a program sets a terminal's colours, cursor, title or links."""
+    return _TERMINAL_ESCAPE.sub("", output)
 
 
 def without_invisible(source: str) -> str:

@@ -5,9 +5,10 @@ Like the real client, it authenticates, and follows redirects of reads. It must 
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from urllib.parse import unquote, urlsplit
+from urllib.parse import parse_qsl, unquote, urlsplit
 
 from bot.github.port import NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
+from bot.lab.sandbox.log_storage import serve_log
 from bot.lab.sandbox.model.records import Token
 from bot.lab.sandbox.shapes.json import decode, encode
 from bot.lab.sandbox.wire import Answered, Request
@@ -37,6 +38,11 @@ class Port:
         if isinstance(outcome, Answer) and outcome.status == 301 and not call.writes:
             path = urlsplit(outcome.headers["location"]).path
             return self._send(replace(call, path=path), now)
+        if isinstance(outcome, Answer) and outcome.status == 302 and call.reads_log:
+            link = urlsplit(outcome.headers["location"])
+            request = Request("GET", link.path, dict(parse_qsl(link.query)))
+            log = serve_log(self.world.store, request, now)
+            return Answer(log.status, body=log.body.decode())
         return outcome
 
     def _send(self, call: Call, now: Instant) -> Outcome:

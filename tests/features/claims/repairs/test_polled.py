@@ -38,7 +38,8 @@ def shift(request: pytest.FixtureRequest) -> Shift:
 def test_a_failure_is_found_and_a_rerun_ends_its_repair(shift: Shift, report: Any) -> None:
     shift.do(report("anna", WAZAA, "build", "failure", NUMBER, summary="Two"))
     assert shift.repairs() == ["checks-failed"]
-    assert [one["text"] for one in shift.call("ada", Context(ISSUE))["failed_checks"]] == ["Two"]
+    (check,) = shift.call("ada", Context(ISSUE))["failed_checks"]
+    assert check["name"] == "build"
     shift.do(report("anna", WAZAA, "build", "success", NUMBER))
     assert "until" not in shift.call("ada", Context(ISSUE))
     assert shift.warnings == []
