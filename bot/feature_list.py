@@ -7,6 +7,7 @@ from bot.features.approvals.feature import APPROVING
 from bot.features.awareness.feature import AWARENESS
 from bot.features.branches.feature import MERGES
 from bot.features.checks.feature import CHECKS
+from bot.features.ci.feature import CI
 from bot.features.claims.feature import CLAIMING
 from bot.features.claims.repairs.feature import REPAIRING
 from bot.features.claims.runs.comment.feature import RUN_COMMENTS
@@ -51,6 +52,7 @@ FEATURES: tuple[Feature, ...] = (
     IMPORTS,
     PLANS,
     MERGES,
+    CI,
     REPAIRING,
     RUNNING,
     RUN_COMMENTS,

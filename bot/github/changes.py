@@ -105,12 +105,6 @@ class IssueEvent(Shape):
     blocking: Reference | None = None
 
 
-class EndedRun(Shape):
-    id: Id
-    updated_at: datetime
-    run_attempt: Id = 1
-
-
 class PushedRepository(Repository):
     default_branch: str = ""
     pushed_at: datetime | None = None
@@ -155,9 +149,6 @@ ITEMS = ChangeList("issues", "issues", ChangedItem, (("state", "all"), *_UPDATED
 COMMENTS = ChangeList("comments", "issues/comments", ChangedComment, _UPDATED)
 LINE_COMMENTS = ChangeList("review comments", "pulls/comments", ChangedComment, _UPDATED)
 EVENTS = ChangeList("issue events", "issues/events", IssueEvent)
-RUNS = ChangeList(
-    "workflow runs", "actions/runs", EndedRun, (("status", "completed"),), "workflow_runs"
-)
 
 
 def entries(outcome: Outcome, shape: type[T], what: str, within: str = "") -> list[Listed[T]]:

@@ -229,6 +229,8 @@ class WorkflowRan:
     source: Source
     run: RunSnapshot
     pulls: tuple[int, ...] = ()
+    cancelled: bool = False
+    """The run has failed only if a job ran out of time, which GitHub must be asked."""
 
 
 @kind("operator-spoke")

@@ -146,6 +146,17 @@ class RunKind(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
+class BaseRun:
+    """A result of CI on the base of a pull request. The fields are those of :class:`RunSnapshot`."""
+
+    id: int
+    number: int
+    attempt: int
+    commit: str
+    at: Instant
+
+
+@dataclass(frozen=True, slots=True)
 class RunSnapshot:
     """A result of CI that passed or failed. ``number``, then ``attempt`` say which one is newer.
 
@@ -165,6 +176,16 @@ class RunSnapshot:
     at: Instant
     name: TextId | None = None
     kind: RunKind = RunKind.WORKFLOW
+    started: bool = True
+    """False for a workflow whose failed jobs have no steps."""
+    failed_steps: tuple[int, ...] = ()
+    """For each failed job, a number made from its name and that of its failed step. Empty if they are unknown."""
+    base_failure: BaseRun | None = None
+    """The newest run on the base that failed in the same way."""
+    base_fix: BaseRun | None = None
+    """The run on the base that ended ``base_failure``."""
+    rerun_refused: bool = False
+    """Whether GitHub refused ecos to run it again."""
 
     @property
     def page(self) -> str:

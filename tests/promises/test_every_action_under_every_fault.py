@@ -16,6 +16,7 @@ import pytest
 from bot.features.branches.closing import CloseMerged
 from bot.features.checks.facts import CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
+from bot.features.ci.rerun import Rerun
 from bot.features.claims.filing import FileIssue
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL, Assign, Close
@@ -86,7 +87,7 @@ from bot.vocabulary import (
 )
 from tests.conformance.github_schema import Conformance
 from tests.conformance.observer import GitHubObserver
-from tests.github.virtual import NAME, START, Ending, Stage
+from tests.github.virtual import NAME, START, TOKEN, Ending, Stage
 
 TEXT, OLDER = "Links of this item", "Links as they were"
 LABEL = "blocked"
@@ -142,6 +143,19 @@ def an_outdated_reply(stage: Stage) -> Task:
     stage.do(a_reply(stage))
     (reply,) = (one for one in stage.world.store.comments_on(stage.item) if one.author == stage.me)
     return stage.task(Minimize(stage.item, reply.id))
+
+
+def a_rerun(stage: Stage) -> Task:
+    run = stage.world.act(acts.EndWorkflow("anna", NAME, "CI", "never_started"), stage.now)
+    store = stage.world.store
+    token = store.tokens[TOKEN]
+    token = replace(token, permissions={**token.permissions, "actions": "write"})
+    stage.world.store = replace(store, tokens=store.tokens.set(TOKEN, token))
+    return stage.task(Rerun(stage.item, run.id, 1))
+
+
+def count_attempts(stage: Stage) -> list[int]:
+    return [len(run.jobs) for run in stage.world.store.workflows.values()]
 
 
 def shown_and_folded(stage: Stage) -> list[tuple[str, bool]]:
@@ -377,6 +391,7 @@ CASES = {
         (Unreact, None), "DELETE", a_reaction_taken_back, Stage.reactions, []
     ),
     "a withdrawal": Case((Withdraw, None), "DELETE", a_withdrawal, Stage.comments, []),
+    "a re-run": Case((Rerun, None), "POST", a_rerun, count_attempts, [2]),
     "a folded reply": Case(
         (Minimize, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]
     ),

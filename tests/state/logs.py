@@ -5,9 +5,9 @@ from dataclasses import dataclass, field, replace
 
 from hypothesis import strategies as st
 
+from bot.features.ci.results import RunsOutdated
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.features.native.facts import Mirror, MirrorEnded, NativeObserved, NativeRemoved
-from bot.features.rollup.runs import RunsOutdated
 from bot.record import codec
 from bot.record.action import (
     Action,

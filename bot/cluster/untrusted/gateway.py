@@ -39,7 +39,7 @@ class Progress:
             await self._moved.wait()
 
 
-READ_ONLY = ("metadata", "issues", "pull_requests")
+READ_ONLY = ("metadata", "issues", "pull_requests", "actions", "checks", "statuses")
 """All that a decision needs."""
 _CALL, _DELIVERY = "as-app", "delivery"
 _INSTALLATION = re.compile(r"/app/installations/([0-9]{1,18})(/access_tokens)?")

@@ -22,7 +22,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import causes, failures, is_agents, open_requests, repair_of
+from bot.state.feature_tables.repairs import causes, is_agents, open_requests, repair_of
+from bot.state.feature_tables.runs import failed_runs
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import HOUR, IssueId
@@ -195,7 +196,7 @@ def _review(step: Step, viewer: Viewer) -> Data:
         "waits_for": [viewer.item(one) for one in step.first[:2]],
         "waits": len(step.first),
         "unread": step.unread,
-        "failing": bool(failures(pull, state)),
+        "failing": bool(failed_runs(pull, state)),
         "approved": bool(repair_of(pull, state).approvers),
     }
 

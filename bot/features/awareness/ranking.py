@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.features.awareness import concerns
+from bot.features.awareness import ci_outages, concerns
 from bot.features.awareness.open_work import Habits, OpenWork
 from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
 from bot.orchestrator.say.audience import Audience
@@ -82,6 +82,7 @@ def _found(
     items: set[IssueId], planned: set[IssueId], parents: set[IssueId], work: OpenWork
 ) -> Iterator[Signal | None]:
     yield from concerns.circles(items, work)
+    yield from ci_outages.find_signals(items, work)
     yield from (concerns.closed_parent(one, work) for one in parents)
     for item in items:
         yield from (concerns.held(item, work), concerns.runner(item, work))
@@ -167,6 +168,8 @@ def sentence(
         )
         values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
         values["name"] = audience.short(signal.item)
+    if signal.rule in ci_outages.RULES:
+        values |= ci_outages.describe_check(signal, audience)
     if signal.rule in _ASKED:
         question = open_question(signal.item, audience.state)
         words = audience.words(question.text) if question else None

@@ -13,6 +13,9 @@ class Concern(StrEnum):
     QUESTION = "question"
     NOT_PLANNED = "not-planned"
     RUNNER = "runner"
+    CI_NOT_STARTED = "ci-not-started"
+    BASE_FAILS = "base-fails"
+    RERUN = "rerun"
     GIVEN_BACK = "given-back"
     UNREPAIRED = "unrepaired"
     CIRCLE = "circle"
@@ -32,6 +35,9 @@ FIGURES = {
     Concern.QUESTION: (),
     Concern.NOT_PLANNED: (),
     Concern.RUNNER: (),
+    Concern.CI_NOT_STARTED: ("waiting", "refused"),
+    Concern.BASE_FAILS: ("waiting",),
+    Concern.RERUN: ("waiting",),
     Concern.GIVEN_BACK: ("times",),
     Concern.UNREPAIRED: ("times",),
     Concern.CIRCLE: ("others", "of_parts"),

@@ -15,6 +15,8 @@ from bot.vocabulary import FOREVER, Instant
 T = TypeVar("T")
 Send = Callable[[Call], Awaitable[Outcome]]
 NOT_MODIFIED = 304
+MOST_SEARCHED = 1_000
+"""Entries that are read in search of one that only the list's count shows. GitHub lists no more workflow runs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +46,8 @@ class ListReader(Generic[T]):
         self._time = time
         self._etag = ""
         self._seen: set[bytes] = set()
+        self._count: int | None = None
+        """The number of all entries, if the list says it."""
 
     async def read(self, send: Send, call: Call, pace: Polling, now: Instant) -> Changed[T]:
         """Raises Outage."""
@@ -54,7 +58,8 @@ class ListReader(Generic[T]):
         etag = outcome.headers.get("etag", "") if isinstance(outcome, Answer) else ""
         onward = reader.next_page(call, outcome)
         whole = onward is None
-        while onward is not None and page and self._time(page[-1].read) >= self.since:
+        count = _read_count(outcome)
+        while onward is not None and page and self._needs_more(entries, count):
             outcome = await send(onward)
             page, onward = self.kind.page(outcome), reader.next_page(call, outcome)
             entries = entries + page
@@ -65,16 +70,34 @@ class ListReader(Generic[T]):
         def keep() -> None:
             waiting = any(self._time(entry.read) > until for entry in recent)
             self._etag, self._seen = "" if waiting else etag, {*ripe}
+            self._count = count
             self.skip(pace, now)
             self.since = self.complete
 
         new = [entry for version, entry in ripe.items() if version not in self._seen]
         return Changed(new, first, whole, keep)
 
+    def _needs_more(self, entries: list[Listed[T]], count: int | None) -> bool:
+        """Whether the next page may have changes: the last entry is recent, or the list grew by more than was found."""
+        if self._time(entries[-1].read) >= self.since:
+            return True
+        if count is None or self._count is None or len(entries) >= MOST_SEARCHED:
+            return False
+        recent = (entry for entry in entries if self._time(entry.read) >= self.since)
+        return sum(_version(entry) not in self._seen for entry in recent) < count - self._count
+
     def skip(self, pace: Polling, now: Instant) -> None:
         """Note that there is nothing more to read ``now``."""
         self.asked = now
         self.complete = Instant(max(self.complete, now - pace.wait - pace.overlap))
+
+
+def _read_count(outcome: Outcome) -> int | None:
+    match outcome:
+        case Answer(body={"total_count": int(count)}):
+            return count
+        case _:
+            return None
 
 
 def _version(entry: Listed[T]) -> bytes:

@@ -13,8 +13,8 @@ from bot.features.polling.schedule import Turns
 from bot.features.polling.threads import Threads
 from bot.features.polling.webhooks import Hook, Window
 from bot.frozen import dataclass, replace
-from bot.github import changes
-from bot.github.changes import ChangedComment, ChangedItem, EndedRun, IssueEvent
+from bot.github import changes, ci
+from bot.github.changes import ChangedComment, ChangedItem, IssueEvent
 from bot.github.objects import instant
 from bot.github.reader import NotOffered
 from bot.orchestrator.inputs.admission import admitted
@@ -74,7 +74,7 @@ class RepositoryPoll:
         self._comments = ListReader(changes.COMMENTS, _updated, since)
         self._line_comments = ListReader(changes.LINE_COMMENTS, _updated, since)
         self._events = ListReader(changes.EVENTS, _created, since)
-        self._runs = ListReader(changes.RUNS, _updated, since)
+        self._runs = ListReader(ci.ENDED_RUNS, _updated, since)
         self._others: tuple[ListReader[Any], ...] = (
             *(self._comments, self._line_comments, self._events),
             *(() if pace.beside_webhooks else (self._runs,)),
@@ -238,7 +238,7 @@ class RepositoryPoll:
         self._page = page
 
 
-def _updated(entry: ChangedItem | ChangedComment | EndedRun) -> Instant:
+def _updated(entry: ChangedItem | ChangedComment | ci.WorkflowRun) -> Instant:
     return instant(entry.updated_at)
 
 

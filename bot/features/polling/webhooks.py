@@ -10,12 +10,12 @@ from bot.github.changes import (
     ChangedComment,
     ChangedItem,
     Edit,
-    EndedRun,
     IssueEvent,
     Json,
     Listed,
     Review,
 )
+from bot.github.ci import WorkflowRun
 from bot.github.objects import ItemRead, instant
 from bot.record.comment import CommentKind, comment_id
 from bot.record.snapshots import RepositorySnapshot
@@ -181,7 +181,7 @@ def relation(event: Listed[IssueEvent], field_: str, here: Json, there: Json) ->
     return Hook(f"event/{event.read.id}", instant(event.read.created_at), name, payload)
 
 
-def run(ended: Listed[EndedRun]) -> Hook:
+def run(ended: Listed[WorkflowRun]) -> Hook:
     payload = {"action": "completed", "workflow_run": ended.json, "sender": ended.json.get("actor")}
     name = f"run/{ended.read.id}/{ended.read.run_attempt}"
     return Hook(name, instant(ended.read.updated_at), "workflow_run", payload)

@@ -4,7 +4,7 @@ from bot.features.rollup import layout
 from bot.features.rollup.comment import ROLL_UP, roll_up
 from bot.features.rollup.due import due
 from bot.features.rollup.events import EVENTS
-from bot.features.rollup.runs import FOLDS, NEEDS, observe
+from bot.features.rollup.runs import NEEDS
 from bot.features.rollup.texts import SENTENCES
 from bot.features.rollup.wanted import outdated, preview, rested, worded
 from bot.github.writes.kept_comment import settle_comment
@@ -12,12 +12,9 @@ from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
-from bot.state.feature_tables.runs import RUNS
 from bot.state.kept import Kept
 
 ROLLUP = Feature(
-    folds=FOLDS,
-    tables=(RUNS,),
     writes=(
         WriteKind(
             action=Refresh,
@@ -36,7 +33,6 @@ ROLLUP = Feature(
         ),
     ),
     kept=(Kept(ROLL_UP, lambda done: done.comment is not None, comment=True),),
-    rules=(observe,),
     needs=(NEEDS,),
     last_rules=(due,),
     follow_ups=(FollowUp(outdated, ROLL_UP),),

@@ -128,11 +128,10 @@ class Sentences(LogText):
             case Pushed(source, files, numbers):
                 changed = files or [f"#{number}" for number in numbers]
                 return f"{_name_sender(source)} pushed changes of {', '.join(changed)}"
-            case WorkflowRan(_, run):
+            case WorkflowRan(_, run, cancelled=cancelled):
                 name = f" {self.text(run.name)}" if run.name else ""
-                return (
-                    f"{run.kind}{name} {'failed' if run.failed else 'passed'} on {run.commit[:7]}"
-                )
+                end = "was cancelled" if cancelled else "failed" if run.failed else "passed"
+                return f"{run.kind}{name} {end} on {run.commit[:7]}"
 
     def asked(self, observed: Observed, inbound: Inbound | None) -> list[str]:
         """What GitHub was asked and how it answered. The names of people are taken from ``inbound``."""

@@ -4,10 +4,9 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from bot.frozen import dataclass
-from bot.record.snapshots import RunKind
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
-from bot.state.feature_tables.runs import failing
+from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, UserId
@@ -21,6 +20,8 @@ class Flaw(StrEnum):
     CHANGES = "changes-requested"
     ASKED = "repair-requested"
     CONFLICTS = "conflicts"
+    BASE_FIXED = "base-fixed"
+    """A check failed as it did on the base, which was fixed since. Merging the base should be enough."""
 
 
 class Cause(NamedTuple):
@@ -91,12 +92,15 @@ def is_agents(pull: IssueId, state: State) -> bool:
 
 
 def failures(pull: IssueId, state: State) -> list[Cause]:
-    head = state.heads.get(pull)
-    return [
-        Cause(f"run:{run.workflow}:{head}", Flaw.FAILED, run.at)
-        for run in failing(state, pull)
-        if run.commit == head and run.kind is not RunKind.GATE
-    ]
+    """Return the failed checks that a push can repair. The others wait for CI or for the base."""
+    found = []
+    for run in failed_runs(pull, state):
+        blame, check = blame_failure(run), f"{run.workflow}:{run.commit}"
+        if blame is Blame.WORK:
+            found.append(Cause(f"run:{check}", Flaw.FAILED, run.at))
+        elif blame is Blame.BASE_FIXED and run.base_fix:
+            found.append(Cause(f"{Flaw.BASE_FIXED}:{check}", Flaw.BASE_FIXED, run.base_fix.at))
+    return found
 
 
 def causes(pull: IssueId, state: State) -> list[Cause]:

@@ -6,11 +6,10 @@ Their shapes, and what becomes of them.
 import re
 from datetime import datetime
 from functools import partial
-from hashlib import sha256
 from typing import Any
 
 from bot.frozen import replace
-from bot.github.ci import FAILED, CiApp, is_gate
+from bot.github.ci import CANCELLED, FAILED, CiApp, hash_name, is_gate
 from bot.github.objects import Commit, Id, Sha, Shape, instant
 from bot.record.inbound import (
     CheckAsked,
@@ -54,13 +53,14 @@ class WorkflowRunEvent(InRepository, kw_only=True):
 
 
 def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound | None:
-    """``None`` for a run that neither passed nor failed, or that is none of the repository's workflows."""
+    """``None`` for a run that cannot have passed or failed, or that is none of the repository's workflows."""
     run, repository = event.workflow_run, event.repository
-    failed = FAILED.get(run.conclusion or "")
+    name = run.name or run.path
+    cancelled = run.conclusion == CANCELLED and not is_gate(name)
+    failed = cancelled or FAILED.get(run.conclusion or "")
     if failed is None or run.event == DYNAMIC:
         return None
     of_pull = run.event.startswith("pull_request")
-    name = run.name or run.path
     return WorkflowRan(
         collector.source(event),
         RunSnapshot(
@@ -81,6 +81,7 @@ def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound |
             for one in run.pull_requests
             if one and one.is_in(repository) and one.head == Commit(run.head_sha)
         ),
+        cancelled,
     )
 
 
@@ -199,9 +200,8 @@ def _reported(
     """``None`` for what ecos writes itself."""
     if is_gate(name):
         return None
-    digest = sha256(f"{run.kind}/{name.casefold()}".encode("utf-8", "replace")).digest()
     text = collector.lay_aside(name, Place(event.repository.id)) if run.failed and name else None
-    run = replace(run, workflow=int.from_bytes(digest[:6], "big"), name=text)
+    run = replace(run, workflow=hash_name(run.kind, name), name=text)
     return WorkflowRan(collector.source(event), run)
 
 

@@ -146,7 +146,9 @@ def test_readers_who_may_not_know_a_repository_see_nothing_of_its_workflows() ->
 
 
 def requests(harness: ReplicaHarness) -> int:
-    return sum(isinstance(one, Requested) for one in harness.world.journal)
+    """Count the requests, except those for the jobs of a failed run."""
+    journal = harness.world.journal
+    return sum(isinstance(one, Requested) and not one.path.endswith("/jobs") for one in journal)
 
 
 def test_a_pull_request_that_is_no_work_is_listed_and_in_french_too() -> None:

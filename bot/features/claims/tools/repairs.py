@@ -25,6 +25,7 @@ WORDS = {
     "changes-requested": "changes were requested",
     "repair-requested": "a repair was requested",
     "conflicts": "it has conflicts",
+    "base-fixed": "checks failed as on its base, which was fixed since: merge the base",
 }
 
 

@@ -1,0 +1,78 @@
+"""The rules about agents' pull requests that wait for CI or for their base: one signal for each cause.
+
+Its item is the pull request that has waited longest, and its evidence all that wait.
+"""
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Iterator
+
+from bot.features.awareness.open_work import OpenWork
+from bot.features.awareness.signal import Concern, Signal
+from bot.frozen import replace
+from bot.orchestrator.say.audience import Audience
+from bot.record.snapshots import RunKind, RunSnapshot
+from bot.state.feature_tables.branches import BRANCHES, based_on
+from bot.state.feature_tables.claims import closers
+from bot.state.feature_tables.repairs import is_agents
+from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
+from bot.state.model import State
+from bot.text.plain import shortened
+from bot.text.templates import Markdown
+from bot.vocabulary import IssueId
+
+RULES = (Concern.CI_NOT_STARTED, Concern.BASE_FAILS, Concern.RERUN)
+LONGEST_NAME = 60
+
+
+def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
+    """Find the signals about the pull requests that close ``items``."""
+    state = work.state
+    pulls = {pull for item in items for pull in closers(item, state) if pull.repo in work.watched}
+    causes = defaultdict[tuple[Concern, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
+    for pull in sorted(pulls):
+        for run in failed_runs(pull, state) if is_agents(pull, state) else ():
+            if rule := _find_rule(pull, run, state):
+                base = pull.repo, BRANCHES.of(state)[pull].base
+                causes[rule, None if rule is Concern.CI_NOT_STARTED else base].append((pull, run))
+    for (rule, _), held in causes.items():
+        # The line links the first one, which should be one that ecos cannot run again.
+        held.sort(key=lambda pair: (not pair[1].rerun_refused, pair[1].id))
+        waiting = tuple(dict.fromkeys(pull for pull, _ in held))
+        since = min(work.now, *(run.at for _, run in held))
+        figures: tuple[int, ...] = (len(waiting),)
+        if rule is Concern.CI_NOT_STARTED:
+            figures += (sum(run.rerun_refused for _, run in held),)
+        yield Signal(rule, waiting[0], since, waiting, figures, len(waiting))
+
+
+def _find_rule(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
+    """Find the rule that the failed ``run`` falls under; ``None`` if ecos or an agent takes care of it."""
+    match blame_failure(run):
+        case Blame.NOT_STARTED:
+            return Concern.CI_NOT_STARTED
+        case Blame.BASE_FAILS if not any(is_agents(base, state) for base in based_on(pull, state)):
+            return Concern.BASE_FAILS
+        case Blame.BASE_PASSED if run.rerun_refused or run.kind is not RunKind.WORKFLOW:
+            return Concern.RERUN
+        case _:
+            return None
+
+
+def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
+    """Return the values of the sentence: the repository, the check's name, and the page on which to act."""
+    pull, state = signal.item, audience.state
+    runs = (run for run in failed_runs(pull, state) if _find_rule(pull, run, state) is signal.rule)
+    run = next(runs, None)
+    if run is None:  # The cause ended before the digest was written.
+        page = f"pull/{pull.number}/checks"
+    elif signal.rule is Concern.BASE_FAILS and run.base_failure:
+        page = replace(run, id=run.base_failure.id, commit=run.base_failure.commit).page
+    else:
+        page = run.page
+    repository = state.repositories[pull.repo].snapshot.name
+    name = audience.words(run.name) if run and run.name else None
+    return {
+        "repository": audience.repository(pull.repo),
+        "check": shortened((name or "").strip(), LONGEST_NAME),
+        "address": Markdown(f"{audience.pages}/{repository}/{page}"),
+    }

@@ -1,0 +1,53 @@
+"""Compares a failure of a pull request with the results on its base. Pure."""
+
+from collections.abc import Iterable
+
+from bot.frozen import replace
+from bot.record.snapshots import BaseRun, RunSnapshot
+from bot.state.feature_tables.branches import BRANCHES, based_on
+from bot.state.feature_tables.runs import RUNS, home
+from bot.state.model import State
+from bot.vocabulary import Instant, IssueId
+
+
+def rank_run(run: RunSnapshot | BaseRun) -> tuple[int, int, Instant]:
+    """Return the key by which the runs of one workflow are sorted, oldest first."""
+    return run.number, run.attempt, run.at
+
+
+def has_side_base(pull: IssueId, state: State) -> bool:
+    """Whether ``pull`` is known to be for another branch than the default one."""
+    branches = BRANCHES.of(state).get(pull)
+    return branches is not None and bool(branches.base)
+
+
+def list_base_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
+    """Return the newest results on the base. Those of a side branch are known only through its pull request."""
+    table = RUNS.of(state)
+    if has_side_base(pull, state):
+        return [run for below in based_on(pull, state) for run in table.get(below, ())]
+    return [run for run in table.get(home(pull.repo), ()) if run.on_default]
+
+
+def compare_with_base(run: RunSnapshot, base_runs: Iterable[RunSnapshot]) -> RunSnapshot:
+    """Return ``run`` with what ``base_runs`` add to its ``base_failure`` and ``base_fix``."""
+    if not (run.failed and run.started):
+        return run
+    failure, fix = run.base_failure, run.base_fix
+    for base in sorted(base_runs, key=rank_run):
+        if base.workflow != run.workflow or (failure and rank_run(base) <= rank_run(failure)):
+            continue
+        noted = BaseRun(base.id, base.number, base.attempt, base.commit, base.at)
+        if _explains(base, run):
+            failure, fix = noted, None
+        # A newer commit whose run never started may be the fix, and may never be run. So it is tried.
+        elif failure and not fix and (base.started or base.commit != failure.commit):
+            fix = noted
+    return replace(run, base_failure=failure, base_fix=fix)
+
+
+def _explains(base: RunSnapshot, run: RunSnapshot) -> bool:
+    """Whether ``base`` failed in each step in which ``run`` did, as far as their steps are known."""
+    if not (base.failed and base.started):
+        return False
+    return not base.failed_steps or set(run.failed_steps) <= set(base.failed_steps)

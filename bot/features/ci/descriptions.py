@@ -1,0 +1,38 @@
+"""How `ecos why` describes the results of CI."""
+
+from bot.features.ci.rerun import RerunDue
+from bot.features.ci.results import ResultsDue, RunsOutdated
+from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.state.feature_tables.runs import Blame, RunObserved, blame_failure
+
+_FAILURES = {
+    Blame.WORK: "failed",
+    Blame.NOT_STARTED: "never started",
+    Blame.BASE_FAILS: "failed as on the base",
+    Blame.BASE_FIXED: "failed as on the base, which was fixed since,",
+    Blame.BASE_PASSED: "failed as on the base, where it has passed since,",
+}
+
+
+def _describe_run(fact: RunObserved, log: LogText) -> str:
+    run = fact.run
+    where = log.item(fact.item) if fact.item.number else log.repository(fact.item.repo)
+    name = f" {log.text(run.name)}" if run.name else ""
+    end = _FAILURES[blame_failure(run)] if run.failed else "passed"
+    return f"{run.kind}{name} {end} on {run.commit[:7]}, its newest run for {where}"
+
+
+DESCRIPTIONS = (
+    LogDescription(RunObserved, _describe_run),
+    LogDescription(
+        RunsOutdated,
+        lambda fact, log: f"earlier workflow runs for {log.item(fact.item)} no longer count",
+    ),
+    LogDescription(
+        ResultsDue, lambda due, log: f"there are newer results of CI for {log.item(due.item)}"
+    ),
+    LogDescription(
+        RerunDue,
+        lambda due, log: f"the workflow run {due.run} of {log.item(due.item)} is to start again",
+    ),
+)

@@ -1,0 +1,18 @@
+"""What this feature adds to the tables of the core. Its rules run after that of branches, which they read."""
+
+from bot.features.ci import rerun, results
+from bot.features.ci.descriptions import DESCRIPTIONS
+from bot.features.ci.worker import ResultWatcher
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.runs import RUNS
+
+CI = Feature(
+    folds=results.FOLDS,
+    tables=(RUNS,),
+    sentences=DESCRIPTIONS,
+    writes=(rerun.WRITE,),
+    receipts=(rerun.RECEIPT,),
+    rules=(results.record_results, rerun.decide_rerun),
+    needs=(results.NEEDS,),
+    works=(ResultWatcher,),
+)

@@ -1,0 +1,122 @@
+"""Runs the workflow of an agent's pull request again, if it never started or its base has passed since.
+
+https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-workflow-run
+"""
+
+from bot.frozen import replace
+from bot.github.ci import WorkflowRun
+from bot.github.limits import MINUTE
+from bot.github.objects import parse
+from bot.github.port import Call
+from bot.github.reader import repository_path
+from bot.github.writes.classify import Denied, Success, ask, failure
+from bot.github.writes.task import Performed, Result, Task
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Action
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import kind
+from bot.record.payload import Done
+from bot.record.snapshots import RunKind
+from bot.state.feature_tables.repairs import is_agents
+from bot.state.feature_tables.runs import RUNS, Blame, blame_failure, failed_runs
+from bot.state.fold.receipts import Receipt
+from bot.state.model import State
+from bot.state.pending import Pending
+from bot.vocabulary import Index, Instant, IssueId
+
+
+@kind("rerun-due")
+class RerunDue(FeatureInbound):
+    """It is time to follow this ``attempt`` of the workflow ``run`` of the pull request ``item`` with another."""
+
+    item: IssueId
+    run: int
+    attempt: int
+
+
+@kind("rerun")
+class Rerun(Action):
+    """The fields are those of :class:`RerunDue`."""
+
+    item: IssueId
+    run: int
+    attempt: int
+
+
+def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
+    """Return the runs of ``pull`` to start again, each with its time."""
+    planned: dict[RerunDue, Instant] = {}
+    if not is_agents(pull, state) or not adopted(pull.repo, state):
+        return planned
+    for run in failed_runs(pull, state):
+        needs_rerun = blame_failure(run) in (Blame.NOT_STARTED, Blame.BASE_PASSED)
+        if needs_rerun and run.kind is RunKind.WORKFLOW:
+            # With these waits, the 50 attempts that GitHub allows last for the 30 days in which it allows them.
+            wait = run.attempt**2 * MINUTE
+            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + wait)
+    return planned
+
+
+def decide_rerun(inbound: Inbound, situation: Situation) -> Decision:
+    if isinstance(inbound, RerunDue) and inbound in plan_reruns(inbound.item, situation.known):
+        return Decision((), (Rerun(inbound.item, inbound.run, inbound.attempt),))
+    return NOTHING
+
+
+def _skip_outdated(task: Task, state: State) -> Performed | None:
+    """Return a receipt if the run is not wanted any more. On an old commit it could cancel the run of the new one."""
+    action = task.action
+    assert isinstance(action, Rerun), "no other action is written here"
+    if RerunDue(action.item, action.run, action.attempt) in plan_reruns(action.item, state):
+        return None
+    return Performed(status=0, already=True)
+
+
+async def _send_rerun(task: Task) -> Result:
+    assert isinstance(task.action, Rerun), "no other action is written here"
+    path = f"{repository_path(task.repo)}/actions/runs/{task.action.run}"
+    meaning = await ask(task, Call(task.installation, "GET", path), _read_attempt)
+    if isinstance(meaning, Success):
+        if meaning.body > task.action.attempt:
+            return Performed(meaning.status, already=True)
+        call = Call(task.installation, "POST", f"{path}/rerun-failed-jobs", body={})
+        meaning = await ask(task, call)
+    if isinstance(meaning, Success):
+        return Performed(meaning.status, request_id=meaning.request_id)
+    if isinstance(meaning, Denied):  # ecos asks for no right to do this, so a refusal is no fault.
+        return Performed(meaning.status, already=True)
+    return failure(task, meaning)
+
+
+def _read_attempt(body: object) -> int:
+    return parse(body, WorkflowRun, "a workflow run").run_attempt
+
+
+def _note_answer(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+    action = pending.action
+    assert isinstance(action, Rerun), "the receipt is for no other action"
+    if runs := RUNS.of(branch).get(action.item):
+        noted = (
+            replace(run, rerun_refused=done.status >= 400)
+            if (run.id, run.attempt) == (action.run, action.attempt)
+            else run
+            for run in runs
+        )
+        RUNS.put(branch, action.item, tuple(noted), index)
+
+
+RECEIPT = Receipt(Rerun, _note_answer)
+WRITE = WriteKind(
+    action=Rerun,
+    target=place("rerun"),
+    urgency=Urgency.KEPT,
+    late_duplicate=Harm.NONE,
+    perform=_send_rerun,
+    idle=_skip_outdated,
+    describe=lambda action, log: (
+        f"start the workflow run {action.run} of {log.item(action.item)} again"
+    ),
+)

@@ -1,0 +1,253 @@
+"""A check that never started, or that fails on the base too, starts no repair. The brief names its cause once."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.awareness.ranking import sentence, signals
+from bot.features.claims.tools.arguments import Claim, Done
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.journal import Requested
+from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.repairs import flaws, repair_of
+from bot.state.feature_tables.runs import is_green
+from bot.vocabulary import HOUR, Language, RepoName
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.repairs.shift import NUMBER, PULL, WAZAA, Shift
+from tests.replica.harness import seeded_store
+from tests.replica.virtual import Course
+
+PAGES = "https://github.com"
+NEW_COMMIT = acts.WriteFile("anna", WAZAA, "fix.py", "fixed")
+REPORTS = [acts.EndWorkflow, acts.EndCheck, acts.SetStatus]
+RULES = ("ci-not-started", "base-fails", "rerun", "unrepaired")
+
+
+class PolledShift(Shift):
+    """It polls with the token of ``anna``."""
+
+    def __init__(self, plan: FaultPlan = NO_FAULTS) -> None:
+        store = seeded_store()
+        tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
+        super().__init__(
+            plan=plan,
+            course=Course(limits=Limits(polling=Polling()), token="ghp_anna"),
+            store=replace(store, user_tokens=store.user_tokens.update(tokens)),
+        )
+
+    def settle(self) -> None:
+        self.wait(3 * MINUTE)
+
+
+@pytest.fixture
+def shift():
+    shift = Shift()
+    shift.deliver()
+    return shift
+
+
+def end_build(end, number=None, report=acts.EndWorkflow):
+    return report("anna", WAZAA, "build", end, number)
+
+
+def list_flaws(shift):
+    return flaws(shift.id(PULL), shift.state)
+
+
+def read_brief(shift, language=None):
+    audience = Audience(shift.state, shift.history.text, PAGES, None, shift.now)
+    found = (signal for signal in signals(audience) if signal.rule in RULES)
+    return [str(sentence(signal, audience, language=language)) for signal in found]
+
+
+def list_reruns(shift):
+    requests = (entry for entry in shift.world.journal if isinstance(entry, Requested))
+    return [request for request in requests if "/rerun" in request.path]
+
+
+def deliver_another(shift, name):
+    repo = RepoName("gerivdb", name)
+    issue = shift.open("anna", name, "More")
+    shift.settle()
+    token = shift.call("bob", Claim(issue))["token"]
+    number = shift.act(acts.OpenPull("anna", repo, "More", "", head="more")).number
+    shift.settle()
+    shift.call("bob", Done(issue, token, pull_request=f"{name}#{number}"))
+    shift.settle()
+    return repo, number
+
+
+@pytest.mark.parametrize(
+    ("end", "reasons"), [("out_of_time", ["checks-failed"]), ("cancelled", [])]
+)
+def test_a_cancelled_job_has_failed_only_if_it_ran_out_of_time(shift, end, reasons):
+    shift.do(end_build(end, NUMBER))
+    assert shift.repairs() == reasons
+    assert not is_green(shift.id(PULL), shift.state)
+
+
+def test_a_job_that_never_started_is_run_again_with_growing_waits():
+    shift = PolledShift()
+    shift.deliver()
+    run = shift.act(end_build("never_started", NUMBER)).id
+    for _ in range(3):
+        while not [*shift.world.store.waiting_runs()]:
+            shift.wait(MINUTE)
+        assert shift.repairs() == []
+        (line,) = read_brief(shift)
+        assert f"{PAGES}/{WAZAA}/actions/runs/{run}" in line
+        assert "ecos runs them again" in line
+        shift.act(end_build("never_started" if len(list_reruns(shift)) < 3 else "success", NUMBER))
+    first, second, third = (request.at for request in list_reruns(shift))
+    assert 4 * MINUTE <= second - first < 9 * MINUTE <= third - second
+    shift.settle()
+    assert is_green(shift.id(PULL), shift.state)
+    assert read_brief(shift) == []
+    assert repair_of(shift.id(PULL), shift.state).attempts == 0
+
+
+def test_ci_that_starts_nowhere_is_one_line_that_links_rerun_if_ecos_may_not(shift):
+    repo, number = deliver_another(shift, "FLUENCE")
+    run = shift.act(end_build("never_started", NUMBER)).id
+    shift.do(acts.EndWorkflow("anna", repo, "test", "never_started", number))
+    shift.wait(HOUR)
+    assert [request.status for request in list_reruns(shift)] == [403, 403]
+    assert shift.warnings == []
+    assert read_brief(shift) == [
+        (
+            f"CI does not start the jobs of WAZAA#40, FLUENCE#{number}. GitHub says why at "
+            f"{PAGES}/{WAZAA}/actions/runs/{run} (often the account's minutes or billing). Fix that; "
+            "then press Re-run there, which ecos may not do."
+        )
+    ]
+    assert "ne démarre pas" in read_brief(shift, Language("fr"))[0]
+    shift.do(
+        end_build("failure", NUMBER), acts.EndWorkflow("anna", repo, "test", "success", number)
+    )
+    assert read_brief(shift) == []
+    assert shift.repairs() == ["checks-failed"]
+
+
+def test_no_repair_starts_while_github_does_not_say_whether_the_job_started(shift):
+    handle = shift.world.handle
+
+    def fail_for_jobs(request, now):
+        answered = handle(request, now)
+        broken = replace(answered, response=replace(answered.response, status=502))
+        return broken if request.path.endswith("/jobs") else answered
+
+    shift.world.handle = fail_for_jobs
+    shift.act(end_build("failure", NUMBER))
+    assert list_flaws(shift.wait(MINUTE)) == []
+    shift.world.handle = handle
+    assert list_flaws(shift.wait(5 * MINUTE)) == ["checks-failed"]
+
+
+@pytest.mark.parametrize("report", REPORTS)
+@pytest.mark.parametrize("order", [(None, NUMBER), (NUMBER, None)], ids=["base first", "base last"])
+def test_a_failure_of_the_base_waits_until_a_commit_fixes_it(shift, report, order):
+    for number in order:
+        shift.do(end_build("failure", number, report))
+    assert shift.repairs() == []
+    (line,) = read_brief(shift)
+    assert line.startswith("`build` fails on the base branch in WAZAA too")
+    assert "échoue aussi" in read_brief(shift, Language("fr"))[0]
+    shift.do(NEW_COMMIT, end_build("success", None, report))
+    assert read_brief(shift) == []
+    assert shift.repairs() == ["base-fixed"]
+    shift.push()
+    shift.do(end_build("failure", NUMBER, report))
+    assert list_flaws(shift) == ["checks-failed"]
+
+
+@pytest.mark.parametrize("report", REPORTS)
+def test_a_failure_of_the_base_counts_although_ecos_never_heard_of_it(shift, report):
+    shift.act(end_build("failure", None, report))
+    shift.world.due_webhooks(shift.now)  # They are lost.
+    shift.do(end_build("failure", NUMBER, report))
+    assert list_flaws(shift) == []
+
+
+def test_another_check_than_that_of_the_base_is_repaired(shift):
+    shift.do(end_build("failure"), acts.EndWorkflow("anna", WAZAA, "lint", "failure", NUMBER))
+    assert shift.repairs() == ["checks-failed"]
+
+
+def test_a_base_that_broke_and_was_fixed_in_a_sleep_is_merged():
+    shift = PolledShift()
+    shift.deliver()
+    for act in (
+        end_build("failure"),
+        end_build("failure", NUMBER),
+        NEW_COMMIT,
+        end_build("success"),
+    ):
+        shift.act(act)
+        shift.now += HOUR
+    shift.settle()
+    assert list_flaws(shift) == ["base-fixed"]
+
+
+def test_a_check_is_run_again_once_if_the_base_passes_on_the_same_commit():
+    shift = PolledShift()
+    shift.deliver()
+    shift.do(end_build("failure"), end_build("failure", NUMBER))
+    shift.do(end_build("success"))
+    assert [request.status for request in list_reruns(shift)] == [201]
+    assert (list_flaws(shift), read_brief(shift)) == ([], [])
+    shift.do(end_build("failure", NUMBER))
+    assert list_flaws(shift) == ["checks-failed"]
+    assert len(list_reruns(shift)) == 1
+
+
+@pytest.mark.parametrize("report", [acts.EndWorkflow, acts.SetStatus])
+def test_a_person_is_asked_for_the_rerun_that_ecos_may_not_start(shift, report):
+    shift.do(end_build("failure", None, report), end_build("failure", NUMBER, report))
+    shift.do(end_build("success", None, report))
+    (line,) = read_brief(shift.wait(2 * MINUTE))
+    assert "Press Re-run" in line
+    assert "Cliquez sur Re-run" in read_brief(shift, Language("fr"))[0]
+
+
+def test_a_base_whose_run_never_started_hides_no_failure(shift):
+    shift.do(end_build("never_started"))
+    assert read_brief(shift) == []
+    shift.do(end_build("failure", NUMBER))
+    assert shift.repairs() == ["checks-failed"]
+
+
+def test_a_commit_on_a_red_base_whose_run_never_started_is_tried(shift):
+    shift.do(end_build("failure"), end_build("failure", NUMBER))
+    shift.do(end_build("never_started"))
+    assert list_flaws(shift) == []
+    shift.do(NEW_COMMIT, end_build("never_started"))
+    assert (list_flaws(shift), read_brief(shift)) == (["base-fixed"], [])
+
+
+def test_a_pull_request_on_another_is_compared_with_that_one():
+    shift = Shift()
+    below = shift.act(acts.OpenPull("anna", WAZAA, "Below", "", head="below")).number
+    shift.deliver(base="below")
+    shift.do(end_build("failure"), end_build("failure", NUMBER))
+    assert list_flaws(shift) == ["checks-failed"]
+    shift.do(end_build("failure", below))
+    assert list_flaws(shift) == []
+    shift.do(acts.Push("anna", WAZAA, below), end_build("success", below))
+    assert list_flaws(shift) == ["base-fixed"]
+
+
+def test_busy_pull_requests_do_not_keep_polling_from_the_base():
+    shift = PolledShift()
+    shift.deliver()
+    pulls = [(WAZAA, NUMBER), deliver_another(shift, "FLUENCE"), deliver_another(shift, "DevTools")]
+    shift.do(end_build("failure", NUMBER, acts.SetStatus))
+    assert list_flaws(shift) == ["checks-failed"]
+    for minute in range(6):
+        for repo, number in pulls:
+            shift.act(acts.SetStatus("anna", repo, f"lint {minute}", "success", number))
+        if minute == 2:
+            shift.act(end_build("failure", None, acts.SetStatus))
+        shift.wait(MINUTE)
+    assert list_flaws(shift) == []
