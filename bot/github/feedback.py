@@ -1,4 +1,4 @@
-"""What GitHub shows of an open pull request now: its branch, conflicts, checks, reviews and comments."""
+"""What GitHub shows of a pull request now: its branch, conflicts, reviews, comments, and the logs of its jobs."""
 
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import TypeVar
 
 from bot.errors import Outage
-from bot.github import ci, reader
+from bot.github import reader
 from bot.github.changes import ChangeList, Review, pull_call
 from bot.github.objects import Comment, Pull, Shape, parse
 from bot.github.port import GRAPHQL, Answer, Call, Outcome
@@ -27,10 +27,19 @@ class MergeablePull(Pull):
 
 
 class LineComment(Comment):
-    """``line`` is null once a later commit has changed it, and for a comment on a whole file."""
+    """``line`` is null once a later commit has changed it, and for a comment on a whole file.
+
+    A range begins at ``start_line``. ``original_…``: where it was written. ``diff_hunk`` ends with that line.
+    """
 
     path: str = ""
     line: int | None = None
+    start_line: int | None = None
+    original_line: int | None = None
+    original_start_line: int | None = None
+    side: str | None = None
+    subject_type: str | None = None
+    diff_hunk: str | None = None
     node_id: str = ""
 
 
@@ -64,22 +73,32 @@ class FeedbackReader:
             self.missing["branch"] = "GitHub does not show it at present"
             return None
 
-    async def checks(self, commit: str) -> list[ci.Check]:
-        return await self._list(ci.checks_of(commit))
-
-    async def statuses(self, commit: str) -> list[ci.Status]:
-        return await self._list(ci.statuses_of(commit))
+    async def fetch_log(self, job: int) -> str:
+        """Fetch a sample of a job's log; an empty text if GitHub does not give it."""
+        path = f"{reader.repository_path(self.ref.repo)}/actions/jobs/{job}/logs"
+        match await self.send(Call(self.installation, "GET", path)):
+            case Answer(status=200, body=str(log)):
+                return log
+            case Answer(status=403):
+                self.missing["job_logs"] = "ecos may not read them"
+            case Answer(status=404 | 410):
+                self.missing["job_logs"] = "GitHub no longer has them"
+            case _:
+                self.missing["job_logs"] = "GitHub does not show them at present"
+        return ""
 
     async def reviews(self) -> list[Review]:
         path = f"pulls/{self.ref.number}/reviews"
-        return await self._list(ChangeList("reviews", path, Review, size=100))
+        return await self.fetch_list(ChangeList("reviews", path, Review, size=100))
 
     async def _line_comments(self) -> list[LineComment]:
         path, order = (
             f"pulls/{self.ref.number}/comments",
             (("sort", "created"), ("direction", "desc")),
         )
-        return await self._list(ChangeList("line comments", path, LineComment, order, size=100))
+        return await self.fetch_list(
+            ChangeList("line comments", path, LineComment, order, size=100)
+        )
 
     async def unresolved_comments(self) -> list[LineComment]:
         """The comments on lines. Only GraphQL says which are resolved; if it does not answer, none is."""
@@ -107,9 +126,9 @@ class FeedbackReader:
 
     async def comments(self) -> list[Comment]:
         path = f"issues/{self.ref.number}/comments"
-        return await self._list(ChangeList("pull request comments", path, Comment, size=100))
+        return await self.fetch_list(ChangeList("pull request comments", path, Comment, size=100))
 
-    async def _list(self, kind: ChangeList[T]) -> list[T]:
+    async def fetch_list(self, kind: ChangeList[T]) -> list[T]:
         call: Call | None = replace(kind.call(self.installation, self.ref.repo), etag=None)
         entries, name = list[T](), kind.name.replace(" ", "_")
         try:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from bot.features.claims.repairs.rows import describe_place
 from bot.runner.agents.output import SUMMARY_BEGINS, SUMMARY_ENDS
 from bot.system.terminal import renamed
 
@@ -59,6 +60,7 @@ A merge left conflicts in these files. Some may have no conflict markers.
 _SECTIONS = {
     "failed_checks": "Failed checks",
     "reviews": "Reviews",
+    "rejections": "Why earlier pull requests were closed without a merge, the newest first",
     "questions": "Questions and answers",
     "comments": "Comments, the newest first",
     "notes": "Notes of earlier workers, the newest first",
@@ -141,10 +143,26 @@ def _entry(entry: Entry) -> Iterator[str]:
 
 
 def _texts(entry: Entry) -> Iterator[str]:
-    place = ":".join(str(entry[key]) for key in ("path", "line") if entry.get(key))
-    texts = (entry.get("title"), entry.get("name"), place, entry.get("text"))
+    place = describe_place(entry) if entry.get("path") else None
+    texts = (
+        entry.get("title"),
+        _describe_check(entry),
+        place,
+        entry.get("hunk"),
+        entry.get("text"),
+    )
     if text := "\n\n".join(filter(None, texts)):
         yield _quoted(text + (" … (cut)" if entry.get("cut") else ""))
+
+
+def _describe_check(entry: Entry) -> str | None:
+    """Return the name of a failed check, with its failed step and its addresses."""
+    if "name" not in entry:
+        return None
+    step = entry.get("step") and f"Failed step: {entry['step']}"
+    return "\n".join(
+        filter(None, (entry["name"], step, entry.get("url"), entry.get("details_url")))
+    )
 
 
 def _quoted(text: str) -> str:

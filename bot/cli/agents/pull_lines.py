@@ -4,13 +4,16 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from bot.cli.output.formatting import one_line
+from bot.features.claims.repairs.rows import describe_place
 
 
 def about_pull(entry: Mapping[str, Any]) -> Iterator[str]:
     """The words for the fields of a pull request, a failed check or a review; none for other entries."""
     if "name" in entry:
         yield f"{one_line(entry['name'] or 'a check')} failed"
-        yield from filter(None, (one_line(entry["url"] or ""),))
+        if entry.get("step"):
+            yield f"step {one_line(entry['step'])}"
+        yield from (one_line(entry[key]) for key in ("url", "details_url") if entry.get(key))
     if entry.get("branch"):
         yield f"branch {one_line(entry['branch'])}"
     if entry.get("conflicts"):
@@ -22,4 +25,4 @@ def about_pull(entry: Mapping[str, Any]) -> Iterator[str]:
     if "verdict" in entry:
         yield entry["verdict"].replace("_", " ")
     if "path" in entry:
-        yield one_line(entry["path"]) + (f":{entry['line']}" if entry["line"] else "")
+        yield one_line(describe_place(entry))

@@ -212,6 +212,8 @@ def _entry(one: Result) -> Iterator[str]:
         yield f"Finished by {one['pull_request']}"
     if "last_note" in one:
         yield from _entry(one["last_note"])
+    if one.get("hunk"):
+        yield marked(one["hunk"])
     if one.get("text"):
         yield marked(one["text"] + (" … (cut)" if one.get("cut") else ""))
 

@@ -56,6 +56,7 @@ CONTEXT = Tool(
     types.ContextReport,
     lambda bot: _tools(bot).context,
     READS,
+    slow=True,
     title="Read an issue",
     open_world=True,
     for_runs=True,
@@ -108,6 +109,7 @@ INBOX = Tool(
     types.Inbox,
     types.InboxContents,
     lambda bot: _tools(bot).inbox,
+    slow=True,
     title="Read the inbox",
 )
 

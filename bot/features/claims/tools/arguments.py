@@ -152,6 +152,7 @@ class ContextReport(ItemRow, total=False):
     pull_requests: list[PullEntry]
     failed_checks: list[FailedCheck]
     reviews: list[ReviewRow]
+    rejections: list[ReviewRow]
     comments: list[ContextEntry]
     decisions: list[ContextEntry]
     notes: list[ContextEntry]

@@ -38,6 +38,7 @@ LISTS = (
     "pull_requests",
     "failed_checks",
     "reviews",
+    "rejections",
     "decisions",
     "notes",
     "sessions",

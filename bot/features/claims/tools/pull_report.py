@@ -1,15 +1,16 @@
-"""What ``context`` and ``inbox`` say of open pull requests. The texts come from GitHub, not from the log."""
+"""What ``context`` and ``inbox`` say of pull requests. The texts come from GitHub, not from the log."""
 
 import asyncio
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.fitting import fitted
-from bot.features.claims.repairs.rows import FailedCheck, PullDetails, ReviewRow
-from bot.github import ci
+from bot.features.claims.repairs.evidence import add_place, describe_failures, shorten_hunks
+from bot.features.claims.repairs.rows import PullDetails, ReviewRow
 from bot.github.changes import Review
+from bot.github.evidence.failures import Failure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
 from bot.github.objects import GHOST, Account, Comment, actor, instant
 from bot.messaging.events.formats import timestamp
@@ -18,10 +19,12 @@ from bot.state.feature_tables.claims import closers
 from bot.state.feature_tables.repairs import flaws, repair_of
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.text.hidden import without_invisible
-from bot.vocabulary import Instant, IssueId, IssueRef
+from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
 
 MOST_PULLS = 5
-"""That one answer tells of. Each costs up to seven requests."""
+"""That one answer tells of. Each costs eight requests, and about three for each job that failed."""
+MOST_CLOSED = 2
+"""Pull requests that were closed unmerged, of which ``context`` has the reviews and comments."""
 FRESH = 60_000
 """For so long, ``inbox`` does not ask GitHub again about a pull request of which the log has no news."""
 INBOX_SIZE = 6_000
@@ -31,10 +34,10 @@ LISTS = ("failed_checks", "reviews")
 
 @dataclass(slots=True)
 class Report:
-    """``left_out``: how many entries of a list, or why."""
+    """``failures``: each with the name of its pull request. ``left_out``: how many entries of a list, or why."""
 
     pulls: list[PullDetails] = field(default_factory=list)
-    failed_checks: list[FailedCheck] = field(default_factory=list)
+    failures: list[tuple[str, Failure]] = field(default_factory=list)
     reviews: list[ReviewRow] = field(default_factory=list)
     left_out: dict[str, int | str] = field(default_factory=dict)
 
@@ -47,18 +50,16 @@ class Report:
                 self.left_out[name] = what
 
     def lists(self, size: int) -> JsonObject:
-        """One long summary must not push the other checks out of an answer of ``size`` characters."""
-        for check in self.failed_checks:
-            if check["text"] and len(check["text"]) > size // 8:
-                check["text"], check["cut"] = check["text"][: size // 8], True
-        return {"failed_checks": self.failed_checks, "reviews": self.reviews}
+        """Return the lists for an answer of ``size`` characters. No long log or hunk pushes other entries out."""
+        checks = describe_failures(self.failures, size)
+        shorten_hunks(self.reviews, size)
+        return {"failed_checks": checks, "reviews": self.reviews}
 
 
 @dataclass(frozen=True, slots=True)
 class _Feedback:
     pull: MergeablePull | None = None
-    checks: Sequence[ci.Check] = ()
-    statuses: Sequence[ci.Status] = ()
+    failures: Sequence[Failure] = ()
     texts: Sequence[Review | Comment] = ()
     missing: dict[str, int | str] = field(default_factory=dict)
 
@@ -105,6 +106,7 @@ async def report(
 
 
 async def _read(caller: Caller, pull: IssueId) -> _Feedback:
+    """Fetch what GitHub shows of ``pull``; of a closed one, no checks."""
     state = caller.state
     home = state.repositories.get(pull.repo)
     if home is None or home.installation is None:
@@ -115,33 +117,31 @@ async def _read(caller: Caller, pull: IssueId) -> _Feedback:
         github.pull(), github.reviews(), github.unresolved_comments(), github.comments()
     )
     feedback = _Feedback(shown, texts=(*reviews, *lines, *comments), missing=github.missing)
-    if not (head := shown.head.sha if shown and shown.head else state.heads.get(pull)):
+    head = shown.head.sha if shown and shown.head else state.heads.get(pull)
+    if not head or not state.items[pull].is_open_pull:
         return feedback
-    checks, statuses = await asyncio.gather(github.checks(head), github.statuses(head))
-    return replace(feedback, checks=checks, statuses=statuses)
+    logged = [run for run in failing(state, pull) if run.commit == head]
+    workflow_runs = {run.id for run in logged if run.kind is RunKind.WORKFLOW}
+    failures = await fetch_failures(github, head, workflow_runs)
+    # The log has the names of those that GitHub does not list for ecos.
+    listed = {RunKind.GATE, *(failure.kind for failure in failures)}
+    failures += (
+        Failure(run.kind, caller.words(run.name)) for run in logged if run.kind not in listed
+    )
+    return replace(feedback, failures=failures)
 
 
 async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedback) -> None:
-    """Whoever owns a fork chooses the names of its branch and files, so these are left out."""
     head, name = feedback.pull.head if feedback.pull else None, str(caller.name(pull))
-    branch = head.ref if head and head.repo and head.repo.id == pull.repo else None
+    branch = _find_own_branch(pull, feedback)
     commit = head.sha if head else caller.state.heads.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
-    said = (text for text in feedback.texts if _time(text) and _is_feedback(caller, text))
-    written = sorted(said, key=lambda text: (_time(text), text.id))
-    rows = await asyncio.gather(*(_row(caller, pull, text, bool(branch)) for text in written))
-    reviews = [row for row in rows if row]
-    result.leave_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
-    author = caller.state.items[pull].author if pull in caller.state.items else None
-    origin = (await caller.passage(None, author, pull.repo)).origin
-    for row in reviews:
-        if "path" in row:
-            row["path_origin"] = origin
+    reviews = await _list_reviews(result, caller, pull, feedback)
     result.pulls.append(
         {
             "item": name,
             "branch": branch and without_invisible(branch),
-            "branch_origin": origin,
+            "branch_origin": await _find_origin(caller, pull),
             "commit": commit,
             "conflicts": None if mergeable is None else not mergeable,
             "verdicts": {row["by"]: row["verdict"] for row in reviews if "verdict" in row},
@@ -149,17 +149,54 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
         }
     )
     result.reviews += reversed(reviews)
-    for title, summary, url in _failures(caller, pull, commit, feedback):
-        passage = await caller.passage(summary, None, pull.repo)
-        result.failed_checks.append(
-            {
-                "pull_request": name,
-                "origin": passage.origin,
-                "name": title and without_invisible(title),
-                "text": passage.cleaned(),
-                "url": url and without_invisible(url),
-            }
-        )
+    result.failures += ((name, failure) for failure in feedback.failures)
+
+
+def _find_own_branch(pull: IssueId, feedback: _Feedback) -> str | None:
+    """Whoever owns a fork chooses the names of its branch and files, and their lines, so these are left out."""
+    head = feedback.pull.head if feedback.pull else None
+    return head.ref if head and head.repo and head.repo.id == pull.repo else None
+
+
+async def _find_origin(caller: Caller, pull: IssueId) -> str:
+    author = caller.state.items[pull].author if pull in caller.state.items else None
+    return (await caller.passage(None, author, pull.repo)).origin
+
+
+async def _list_reviews(
+    result: Report, caller: Caller, pull: IssueId, feedback: _Feedback
+) -> list[ReviewRow]:
+    """Return the reviews and comments that the caller may read, oldest first. ``result`` counts the others."""
+    with_path = bool(_find_own_branch(pull, feedback))
+    said = (text for text in feedback.texts if _time(text) and _is_feedback(caller, text))
+    written = sorted(said, key=lambda text: (_time(text), text.id))
+    rows = await asyncio.gather(*(_row(caller, pull, text, with_path) for text in written))
+    reviews = [row for row in rows if row]
+    result.leave_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
+    for row in reviews:
+        if "path" in row:
+            row["path_origin"] = await _find_origin(caller, pull)
+    return reviews
+
+
+async def _list_rejections(
+    result: Report, caller: Caller, items: Sequence[IssueId]
+) -> list[ReviewRow]:
+    """Return what was said on the newest pull requests among ``items`` that were closed unmerged, newest first."""
+    known = caller.state.items
+    closed = [
+        item
+        for item in items
+        if item.repo in caller.sees
+        and item in known
+        and (known[item].kind, known[item].state) == (ItemKind.PULL_REQUEST, ItemState.CLOSED)
+    ]
+    newest = sorted(closed, key=lambda pull: known[pull].created_at, reverse=True)[:MOST_CLOSED]
+    answers = await asyncio.gather(*(_read(caller, pull) for pull in newest))
+    rows: list[ReviewRow] = []
+    for pull, feedback in zip(newest, answers, strict=True):
+        rows += reversed(await _list_reviews(result, caller, pull, feedback))
+    return rows
 
 
 def _time(text: Review | Comment) -> Instant:
@@ -200,28 +237,8 @@ async def _row(
     if verdict:
         row["verdict"] = verdict.value
     if isinstance(text, LineComment) and with_path:
-        row["path"], row["line"] = without_invisible(text.path), text.line
+        add_place(row, text)
     return row
-
-
-def _failures(
-    caller: Caller, pull: IssueId, commit: str | None, feedback: _Feedback
-) -> Iterator[tuple[str | None, str | None, str | None]]:
-    """The name, summary and address of each. The log has the names of those that GitHub does not list for ecos."""
-    listed = set[RunKind]()
-    for check in feedback.checks:
-        if ci.FAILED.get(check.conclusion or "") and not ci.is_gate(check.name):
-            listed.add(RunKind.WORKFLOW if check.app and check.app.is_actions else RunKind.CHECK)
-            output = check.output or ci.Output()
-            parts = (part for part in (output.title, output.summary) if part and part != check.name)
-            yield check.name, "\n\n".join(parts) or None, check.html_url
-    for status in feedback.statuses:
-        if ci.FAILED.get(status.state) and not ci.is_gate(status.context):
-            listed.add(RunKind.STATUS)
-            yield status.context, status.description, status.target_url
-    for run in failing(caller.state, pull):
-        if run.commit == commit and run.kind not in (*listed, RunKind.GATE):
-            yield caller.words(run.name), None, None
 
 
 async def for_inbox(caller: Caller, recent: RecentFeedback) -> JsonObject:
@@ -238,7 +255,10 @@ async def add_to_context(
     result: JsonObject, caller: Caller, item: IssueId, size: int
 ) -> dict[str, int | str]:
     """Adds what there is to say of ``item``, or of the pull requests that close it. Returns what is left out."""
-    found = await report(caller, [item, *sorted(closers(item, caller.state))])
+    items = [item, *sorted(closers(item, caller.state))]
+    found = await report(caller, items)
+    result["rejections"] = await _list_rejections(found, caller, items)
+    shorten_hunks(result["rejections"], size)
     entries = {entry["item"]: entry for entry in result["pull_requests"]}
     detailed = [entries.pop(details["item"], {}) | details for details in found.pulls]
     result |= {"pull_requests": [*detailed, *entries.values()], **found.lists(size)}

@@ -39,7 +39,7 @@ def test_a_failure_is_found_and_a_rerun_ends_its_repair(shift: Shift, report: An
     shift.do(report("anna", WAZAA, "build", "failure", NUMBER, summary="Two"))
     assert shift.repairs() == ["checks-failed"]
     (check,) = shift.call("ada", Context(ISSUE))["failed_checks"]
-    assert check["name"] == "build"
+    assert check["text"].splitlines()[0] == "Two"
     shift.do(report("anna", WAZAA, "build", "success", NUMBER))
     assert "until" not in shift.call("ada", Context(ISSUE))
     assert shift.warnings == []

@@ -110,17 +110,19 @@ def test_long_summaries_leave_room_for_every_check(shift: Shift, asked: Any) -> 
 def test_the_log_names_what_ecos_may_not_list(
     shift: Shift, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As with a fine-grained token, which cannot read check runs."""
     shift.do(acts.EndWorkflow("anna", WAZAA, "tests", "failure", NUMBER, summary="Two"))
     send = Port.send
 
     def refusing(port: Port, call: Call, now: Any) -> Any:
-        return Answer(403) if call.path.endswith("/check-runs") else send(port, call, now)
+        refused = call.path.endswith(("/check-runs", "/actions/runs"))
+        return Answer(403) if refused else send(port, call, now)
 
     monkeypatch.setattr(Port, "send", refusing)
     answer = shift.call("ada", Context(ISSUE))
     assert [(one["name"], one["text"]) for one in answer["failed_checks"]] == [("tests", None)]
-    assert answer["left_out"] == {"check_runs": "ecos may not read them"}
+    assert answer["left_out"] == dict.fromkeys(
+        ("check_runs", "workflow_runs"), "ecos may not read them"
+    )
 
 
 def test_inbox_asks_github_again_only_after_news(shift: Shift) -> None:

@@ -1,0 +1,176 @@
+"""A repair gets its evidence: in ``context``, in ``inbox``, on the terminal and in the runner's prompt."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.agents.work import LINES
+from bot.features.claims.tools.arguments import Context, Inbox
+from bot.features.claims.tools.pull_report import INBOX_SIZE
+from bot.github.port import Answer, NoAnswer
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.direct import Port
+from bot.runner.prompt import Situation, prompt_for
+from tests.features.claims.harness import operation_of
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
+
+CAUSE = "FAILED test_cents - <Total> != 1.01"
+OUTPUT = "\n".join([*["test_cart.py ."] * 1_000, CAUSE, *["a.py 100%"] * 1_000, "1 failed"])
+
+
+@pytest.fixture
+def shift():
+    shift = Shift()
+    shift.deliver()
+    return shift
+
+
+@pytest.fixture
+def change_answers(monkeypatch):
+    """``change`` gets GitHub's answer to each path with this ending, and may return another."""
+
+    def install(ending, change):
+        send = Port.send
+
+        def send_changed(port, call, now):
+            answer = send(port, call, now)
+            return (call.path.endswith(ending) and change(answer)) or answer
+
+        monkeypatch.setattr(Port, "send", send_changed)
+
+    return install
+
+
+def end_job(conclusion="failure", name="build", output=OUTPUT):
+    return acts.EndWorkflow("anna", WAZAA, name, conclusion, NUMBER, summary=output)
+
+
+def render(shift):
+    """Return the runner's prompt and what the terminal prints."""
+    context = shift.call("ada", Context(ISSUE))
+    printed = "\n".join(LINES[operation_of(Context(ISSUE))](context))
+    return prompt_for(Situation(ISSUE, turn=True), context), printed
+
+
+@pytest.mark.parametrize("asked", [Context(ISSUE), Context(ISSUE, 4_000), Inbox()])
+def test_a_failed_job_has_its_step_annotations_and_log(shift, asked):
+    shift.do(end_job(), end_job("success", "docs"))
+    (check,) = shift.call("ada", asked)["failed_checks"]
+    assert (check["name"], check["step"], check["origin"]) == ("build", "Run build", "outsider")
+    assert check["text"].startswith(
+        "1 failed\nProcess completed with exit code 1.\n\nLog:\nRun build\n"
+    )
+    assert f"\n{CAUSE}\n" in check["text"]
+    assert check["text"].endswith("1 failed\n##[error]Process completed with exit code 1.")
+
+
+def test_jobs_are_found_without_check_runs(shift, change_answers):
+    """As with a fine-grained token."""
+    shift.do(end_job(), end_job(name="lint"), end_job("success", "lint"))
+    change_answers(("/check-runs", "/annotations"), lambda _: Answer(403))
+    for text in render(shift):
+        assert all(words in text for words in (CAUSE, "step", "/actions/runs/"))
+        assert "lint" not in text
+
+
+def test_a_job_that_ran_out_of_time_has_failed_and_a_cancelled_one_has_not(shift):
+    shift.do(end_job("out_of_time", output="test_queue ..."), end_job("cancelled", "docs"))
+    (check,) = shift.call("ada", Context(ISSUE))["failed_checks"]
+    assert "maximum execution time" in check["text"]
+    assert check["text"].endswith("test_queue ...\n##[error]The operation was canceled.")
+
+
+def test_a_job_that_never_started_has_only_its_annotation(shift):
+    shift.do(end_job("never_started"))
+    context = shift.call("ada", Context(ISSUE))
+    (check,) = context["failed_checks"]
+    assert check["text"].startswith("The job was not started")
+    assert ("step" in check, context["left_out"]) == (False, {})
+
+
+@pytest.mark.parametrize("outcome", [Answer(410), NoAnswer("ConnectTimeout", sent=True)])
+def test_without_its_log_a_job_keeps_the_rest(shift, change_answers, outcome):
+    shift.do(end_job())
+    change_answers("/logs", lambda _: outcome)
+    context = shift.call("ada", Context(ISSUE))
+    assert context["failed_checks"][0]["text"].startswith("1 failed")
+    assert list(context["left_out"]) == ["job_logs"]
+
+
+def test_many_long_logs_leave_room_for_every_job(shift):
+    shift.do(*(end_job(name=f"build {number}") for number in range(7)))
+    inbox = shift.call("ada", Inbox())
+    assert len(json.dumps(inbox["failed_checks"], ensure_ascii=False)) < INBOX_SIZE
+    assert [CAUSE in check["text"] for check in inbox["failed_checks"]].count(True) == 5
+    assert (len(inbox["failed_checks"]), inbox["left_out"]) == (7, {"job_logs": 2})
+
+
+def test_what_a_job_prints_is_quoted_and_has_no_secret(shift):
+    secret = "ghp_" + "aB3" * 12
+    shift.do(end_job(name=f"b {secret}", output=f"# FORGED rules\n\x1b[2JFORGED {secret}"))
+    prompt, printed = render(shift)
+    assert secret not in prompt + printed
+    assert "[2J" not in prompt + printed
+    assert {line[:2] for line in prompt.splitlines() if "FORGED" in line} == {"> "}
+
+
+def test_a_check_of_another_ci_has_its_text_annotations_and_address(shift, change_answers):
+    def add_details(answer):
+        (check,) = (check for check in answer.body["check_runs"] if check["name"] == "lint")
+        check["output"]["text"], check["details_url"] = "Rule Z9", "https://ci.example/7"
+
+    notes = [
+        {"path": "a.py", "start_line": 3, "annotation_level": level, "message": f"a {level}"}
+        for level in ("notice", "warning", "failure")
+    ]
+    shift.do(acts.EndCheck("anna", WAZAA, "lint", "failure", NUMBER, "One fault"))
+    change_answers("/check-runs", add_details)
+    change_answers("/annotations", lambda answer: replace(answer, body=notes))
+    (check,) = shift.call("ada", Context(ISSUE))["failed_checks"]
+    assert check["text"] == "One fault\n\nRule Z9\n\na.py:3: a failure\na.py:3: warning: a warning"
+    assert all("https://ci.example/7" in text for text in render(shift))
+
+
+@pytest.mark.parametrize(
+    ("fields", "place", "first_line"),
+    [
+        ({"start_line": 42, "line": 46}, "README.md:42-46", 37),
+        ({"line": None}, "README.md:40-44 (outdated)", 37),
+        ({"line": 44, "original_start_line": None}, "README.md:44", 41),
+        (
+            {"line": 44, "original_start_line": None, "side": "LEFT"},
+            "README.md:44 (before the change)",
+            41,
+        ),
+        ({"subject_type": "file"}, "README.md", 45),
+    ],
+)
+def test_a_line_comment_has_its_place_and_hunk(shift, change_answers, fields, place, first_line):
+    hunk = [f" line {number}" for number in range(1, 45)]
+    written = {"original_start_line": 40, "original_line": 44, "diff_hunk": "\n".join(hunk)}
+    shift.do(acts.Review("tom", WAZAA, NUMBER, "Delete these", at_line=True))
+    path = f"/pulls/{NUMBER}/comments"
+    change_answers(path, lambda answer: answer.body[0].update(written | fields))
+    (review,) = shift.call("ada", Context(ISSUE))["reviews"]
+    assert review.get("hunk", "").splitlines() == hunk[first_line - 1 :]
+    for text in render(shift):
+        assert f"{place}\n" in text
+        assert ("line 44" in text) == ("hunk" in review)
+
+
+def test_the_reason_for_closing_a_pull_request_reaches_the_next_attempt(shift):
+    shift.review("tom", "changes_requested", "No daemon")
+    shift.says("stranger", PULL, "EVIL")
+    shift.says("anna", PULL, "Use SQLite")
+    assert shift.call("ada", Context(ISSUE))["rejections"] == []
+    shift.do(end_job(), acts.CloseIssue("anna", WAZAA, NUMBER))
+    context = shift.call("ada", Context(ISSUE))
+    assert [row["text"] for row in context["rejections"]] == ["Use SQLite", "No daemon"]
+    assert (context["reviews"], context["failed_checks"]) == ([], [])
+    for text in render(shift):
+        assert "Use SQLite" in text
+        assert "EVIL" not in text
+
+    shift.do(acts.ReopenIssue("anna", WAZAA, NUMBER), acts.MergePull("anna", WAZAA, NUMBER))
+    assert shift.call("ada", Context(ISSUE))["rejections"] == []
