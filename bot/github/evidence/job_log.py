@@ -90,7 +90,7 @@ def shorten_log(lines: Sequence[str], size: int) -> str:
         kept[number] = line
     shown = []
     for number in sorted(kept):
-        if number > 0 and number - 1 not in kept:
+        if number > 0 and number - 1 not in kept and kept[number] != GAP:
             shown.append(GAP)
         shown.append(kept[number])
     return "\n".join(shown)

@@ -1,6 +1,7 @@
 """What ``context`` and ``inbox`` say of pull requests. The texts come from GitHub, not from the log."""
 
 import asyncio
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
@@ -30,6 +31,10 @@ FRESH = 60_000
 INBOX_SIZE = 6_000
 """Characters. ``context`` has room for more."""
 LISTS = ("failed_checks", "reviews")
+_REPAIR_WITH_WORDS = re.compile(
+    r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE
+)
+"""More follows the command than the name of an item."""
 
 
 @dataclass(slots=True)
@@ -211,11 +216,13 @@ def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
 
 
 def says_something(caller: Caller, author: Account | None, body: str | None) -> bool:
-    """Not what ecos wrote, nor a mere command."""
+    """Tell whether an agent should read a text: not what ecos wrote, nor a mere command."""
     app, words = caller.state.app, (body or "").strip()
     if app and actor(author).id == app.user:
         return False
-    return bool(words) and (not words.startswith("/ecos ") or "\n" in words)
+    if words.startswith("/ecos ") and "\n" not in words:
+        return _REPAIR_WITH_WORDS.match(words) is not None
+    return bool(words)
 
 
 async def _row(

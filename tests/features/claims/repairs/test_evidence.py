@@ -174,3 +174,17 @@ def test_the_reason_for_closing_a_pull_request_reaches_the_next_attempt(shift):
 
     shift.do(acts.ReopenIssue("anna", WAZAA, NUMBER), acts.MergePull("anna", WAZAA, NUMBER))
     assert shift.call("ada", Context(ISSUE))["rejections"] == []
+
+
+def test_the_words_of_a_request_for_repair_reach_the_agent(shift):
+    for mere_command in ("/ecos repair", f"/ecos repair {PULL}", "/ecos help repair"):
+        shift.says("anna", PULL, mere_command)
+    shift.says("stranger", PULL, "/ecos repair EVIL")
+    shift.says("anna", PULL, "/ecos repair round half to even")
+    shift.review("anna", "commented", "/ecos repair: do it as in #31")
+    shift.do(acts.Review("anna", WAZAA, NUMBER, f"/ecos Repair {PULL} shorter", at_line=True))
+    assert {row["text"] for row in shift.call("ada", Context(ISSUE))["reviews"]} == {
+        "/ecos repair round half to even",
+        "/ecos repair: do it as in #31",
+        f"/ecos Repair {PULL} shorter",
+    }
