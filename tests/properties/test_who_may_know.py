@@ -309,6 +309,16 @@ def test_proposal_counts_an_item_that_is_blocked_without_a_new_link(texts):
     Secret(exists=False),
 )
 @example(
+    Open(
+        here=Visibility.PRIVATE,
+        adopted=False,
+        personal=True,
+        said=(("anna", 29, "/ecos why GERIVDB/vault#7"),),
+    ),
+    Secret(items=(8,)),
+    Secret(exists=False),
+)
+@example(
     Open(here=Visibility.PRIVATE, said=(("anna", 29, "nothing"),)),
     Secret(doings=("Depends on gerivdb/WAZAA#29",)),
     Secret(exists=False),

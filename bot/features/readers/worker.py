@@ -105,7 +105,8 @@ class ReaderWatcher(FeatureWorker):
             for repo in sorted(written_in & self._readings.keys())
             if self._readings[repo].answered_at + FRESH <= began
         ]
-        if self._readings and self._next_turn <= began:
+        # The rotation lets writes go first, or the number of hidden repositories would affect their order.
+        if self._readings and self._next_turn <= began and not written_in:
             self._next_turn = Instant(began + self._rotation // len(self._readings))
             due.append(min(self._readings, key=lambda repo: self._readings[repo].asked_at))
         asked: set[RepoId] = set()
