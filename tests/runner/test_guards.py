@@ -33,7 +33,7 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: Machine)
 
 
 async def test_work_that_fails_the_tests_is_not_pushed(machine: Machine) -> None:
-    attempt = await machine.claim_issue("echo new > table.txt", test="false")
+    attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
     assert (await attempt.run()).ending is Ending.TESTS_FAILED
     assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
 
