@@ -118,7 +118,7 @@ def likeness(word: str, known: Iterable[str]) -> str | None:
 def name_at(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] | None:
     """The command that ``words`` begin with, and the number of words in its name."""
     for count in range(min(NAME_WORDS, len(words)), 0, -1):
-        phrase = " ".join(word.text for word in words[:count])
+        phrase = " ".join(word.text for word in words[:count]).rstrip(":,")
         if phrase.isascii() and phrase.lower() in names:
             return names[phrase.lower()], count
     return None
@@ -223,6 +223,24 @@ class Filling:
             return True
         return False
 
+    def take_target(self) -> None:
+        """Take the next word as the target if it is an item. Raises :class:`Refusal` if only a bare number is left."""
+        if not (rest := self.words[self.at :]):
+            return
+        self.filled.target = self._item()
+        if self.filled.target or not rest[-1].text.isdigit():
+            return
+        if len(rest) == 1 or (len(rest) == 2 and rest[0].text.casefold() in self.grammar.aliases):
+            raise self._bad_reference(rest[0])
+
+    def take_rest(self) -> Remark | None:
+        """Take the rest of the line as it was typed."""
+        if self.at == len(self.words):
+            return None
+        start = self.words[self.at].start
+        self.at = len(self.words)
+        return Remark(self.line.words[start - self.line.start :], start, self.line.end)
+
     def _named_item(self, word: Word) -> Mention:
         item = self._item()
         if item is None:
@@ -314,10 +332,10 @@ class Filling:
     def _item(self) -> Mention | None:
         """The item named here, in one word, or in two if the first is an alias."""
         first = self.words[self.at]
-        text = first.text.replace("`", "").strip("<>,;*")
+        text = first.text.replace("`", "").strip("<>,;:*")
         if text.casefold() in self.grammar.aliases and self.at + 1 < len(self.words):
             second = self.words[self.at + 1]
-            found = read_reference(text + second.text.strip(",;"), first.start, self.grammar)
+            found = read_reference(text + second.text.strip(",;:"), first.start, self.grammar)
             if found is not None:
                 self.at += 2
                 return replace(found, end=second.end)

@@ -119,7 +119,7 @@ def _read_row(row: str, start: int, grammar: Grammar) -> Command | Mistake:
     call = address(row, grammar.slug) or 0
     words = split(row[call:], start + call)
     if isinstance(words, Unclosed):
-        named = row_named(row[call:].split(maxsplit=1)[0])
+        named = row_named(row[call:].split(maxsplit=1)[0].rstrip(":,"))
         if named is None or named.read is None:
             return _mistake(MistakeKind.UNCLOSED_QUOTE, words.start, words.end)
         words = split(row[call:], start + call, prose=True)

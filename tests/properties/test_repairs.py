@@ -36,6 +36,8 @@ class Pull:
     old: frozenset[str] = frozenset()
     silent: bool = False
     attempts: int = 0
+    only_review: bool = False
+    """The last repair began with a review alone, so a push takes it out of ``attempts``."""
 
     def without(self, causes: frozenset[str]) -> "Pull":
         left = self.causes - causes
@@ -49,7 +51,9 @@ def after_deed(pull: Pull, deed: str, name: str) -> Pull:
         case "fail":
             return replace(pull, causes=pull.causes | {name})
         case "push":
-            return pull.without(pull.causes - {"late review"})
+            attempts = max(0, pull.attempts - pull.only_review)
+            pushed = replace(pull, attempts=attempts, only_review=False)
+            return pushed.without(pull.causes - {"late review"})
         case "approved":
             return pull.without(reviews)
         case "changes_requested":
@@ -67,7 +71,8 @@ def after_call(pull: Pull, call: Call) -> Pull | None:
         if not (pull.causes and free and pull.attempts < 3) or pull.handed:
             return None
         causes = frozenset(cause.removeprefix("late ") for cause in pull.causes)
-        return Pull(call.by, call.token or UNKNOWN, causes, causes, attempts=pull.attempts + 1)
+        claimed = Pull(call.by, call.token or UNKNOWN, causes, causes)
+        return replace(claimed, attempts=pull.attempts + 1, only_review=causes == {"review"})
     if (pull.holder, pull.token) != (call.by, call.token):
         return None
     if call.what == "done":

@@ -1,6 +1,7 @@
 """An attempt spends and pushes only what the bot allows. The attempts run in this process, which keeps them quick."""
 
 import asyncio
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -11,6 +12,8 @@ from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
 from bot.runner import claim
+from bot.runner.slots import Runner
+from bot.system.tasks import cancel
 from bot.vocabulary import RepoName
 from tests.runner.machine import Machine
 
@@ -117,3 +120,13 @@ async def test_agent_that_runs_no_commands_asks_in_its_summary(machine: Machine)
     assert result.ending is Ending.ASKED
     (question,) = (text for text in machine.lab.comments("shop/api#1") if " asks:" in text)
     assert "Already done: see ./table" in question
+
+
+async def test_runner_warns_at_its_start_of_a_limit_in_dollars(machine: Machine) -> None:
+    events = []
+    parts = replace(machine.parts, report=events.append)
+    runner = Runner(parts, runs.Next(PROFILE, "laptop", limits=runs.Limits(daily_dollars=2)))
+    running = asyncio.create_task(runner.run())
+    await asyncio.sleep(0)
+    await cancel(running)
+    assert ["--minutes" in event.detail for event in events] == [True]

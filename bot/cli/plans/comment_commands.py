@@ -36,8 +36,8 @@ from bot.system.terminal import join, program_name
 from bot.vocabulary import Permission, UserId
 
 _ITEMS = {Slot.TARGET, Slot.SOURCE, Slot.ISSUE}
-_STOP = re.compile(r"(?<=[0-9])[.,;:!?]+$")
-"""What a sentence has behind an item."""
+_ITEM_AND_STOP = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
+"""The end of an item, and what a sentence has behind it."""
 _HERE = "WAZAA"
 _PLACES = {Slot.SOURCE: "from", Slot.ISSUE: "--issue"}
 """The arguments that name an item in place of the thread's."""
@@ -68,7 +68,10 @@ def _elsewhere(row: CommandSpec[Any]) -> click.Command:
 def _command(row: CommandSpec[Any]) -> click.Command:
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         has_items = bool(_ITEMS & {*row.slots})
-        line = (row.name, *(_STOP.sub("", word) if has_items else word for word in words))
+        line = (
+            row.name,
+            *(_ITEM_AND_STOP.sub(r"\1", word) if has_items else word for word in words),
+        )
         act = docs if row.name in ("docs", "split") else send
         code = exit_code((act if row.acting else _answer)(environment, line), show_reply)
         if code and has_items and not any("#" in word or "/" in word for word in words):

@@ -76,14 +76,14 @@ class QuestionAnswered(Fact):
 
 @kind("question-settled")
 class QuestionSettled(Fact):
-    """``item`` was closed, so its question is no longer open."""
+    """The question about ``item`` needs no answer any more: the issue was closed, or the cause is gone."""
 
     item: IssueId
 
 
 @kind("stop-lifted")
 class StopLifted(Fact):
-    """Runners may take ``item`` again after ``/ecos stop``."""
+    """Runners may take ``item`` again, after ``/ecos stop`` or a question of ecos. What it has used still counts."""
 
     item: IssueId
 

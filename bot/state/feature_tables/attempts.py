@@ -12,6 +12,8 @@ from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 
 DOLLAR = 1_000_000
 """Costs are whole millionths of a dollar."""
+MOST_TURNS = 2
+"""After so many repairs that failed, a run asks a person."""
 KEPT_ATTEMPTS = 20
 """Of one issue."""
 ALL_PROFILES = IssueId(RepoId(0), 1)

@@ -4,15 +4,16 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from bot.frozen import dataclass
+from bot.record.text import Span
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
+from bot.state.feature_tables.claims import CLAIMS, Holder, closed_by, closers
 from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, UserId
 
 MOST_REPAIRS = 3
-"""After so many, a pull request waits until a person asks for another."""
+"""After so many that failed, a pull request waits until a person asks for another."""
 
 
 class Flaw(StrEnum):
@@ -33,6 +34,14 @@ class Cause(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
+class Wish:
+    """The words after ``/ecos repair``, if they were written elsewhere than on the pull request."""
+
+    by: Holder
+    words: Span
+
+
+@dataclass(frozen=True, slots=True)
 class Request:
     """The changes that a ``reviewer`` requested in ``review``, or else ``/ecos repair`` or a conflict.
 
@@ -46,6 +55,8 @@ class Request:
     reviewer: UserId | None = None
     review: CommentId | None = None
     written: Instant = Instant(0)
+    wish: Wish | None = None
+    by_agent: bool = False
 
     @property
     def flaw(self) -> Flaw:
@@ -70,6 +81,12 @@ class Repair:
     answered: tuple[str, ...] = ()
     attempts: int = 0
     approvers: tuple[UserId, ...] = ()
+    excusable_after: str | None = None
+    """The commit at which the last repair began, if a new one that ends its causes takes it out of ``attempts``."""
+    failed_checks: tuple[int, ...] = ()
+    """The workflows that failed when the repairs in ``attempts`` began."""
+    resets: int = 0
+    """How often ``attempts`` was reset since a person last asked for a repair."""
 
 
 UNKNOWN = Repair()

@@ -30,6 +30,7 @@ from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR, Grants
 from bot.operations import OPERATIONS
 from bot.record.clients import Grant
+from bot.record.inbound import OperatorSpoke
 from bot.record.plain import to_plain
 from bot.record.policy import Agent, Policy
 from bot.state.feature_tables.claims import taken
@@ -160,6 +161,12 @@ class AgentHarness(ReplicaHarness):
 
     def says(self, by: str, where: str, text: str) -> None:
         self.does(acts.Comment, by, where, text)
+
+    def type(self, *words: str) -> None:
+        """Give a command of comments on the terminal."""
+        cause = f"terminal:{self.log_calls.salt().hex()}"
+        self.run(self.log_calls.send(cause, OperatorSpoke("root", words), ()))
+        self.settle()
 
     def status(self, where: str) -> str:
         known = taken(self.id(where), self.state)

@@ -86,6 +86,6 @@ SENTENCES = (
     LogDescription(facts.QuestionAnswered, _answered),
     LogDescription(
         facts.QuestionSettled,
-        lambda fact, log: f"the question about {log.item(fact.item)} ended with the issue",
+        lambda fact, log: f"the question about {log.item(fact.item)} needs no answer any more",
     ),
 )

@@ -3,40 +3,59 @@
 from collections.abc import Iterator
 from typing import ClassVar
 
-from bot.commands.arguments import Slot
+from bot.commands.arguments import Filling, Slot
 from bot.commands.canonical import item as item_words
-from bot.commands.command import Command
+from bot.commands.canonical import remark
+from bot.commands.command import Command, Remark
 from bot.commands.row import CommandSpec, Group
+from bot.features.claims.repairs.counting import count_from_request, store_count
 from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.claims.repairs.lifting import SPENT, lift_for_request
 from bot.features.claims.repairs.tracking import around
 from bot.frozen import dataclass, replace
+from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    holder_of,
     item_meant,
-    item_named,
     other_repository,
     right_in,
 )
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.record.detail import Detail
+from bot.record.inbound import OperatorSpoke
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.text import Place, Span, salted
 from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.claims import closers
-from bot.state.feature_tables.repairs import Flaw, Request, is_agents, issue_of, repair_of
+from bot.state.feature_tables.attempts import need_of
+from bot.state.feature_tables.claims import Holder, closers
+from bot.state.feature_tables.repairs import Flaw, Request, Wish, is_agents, issue_of, repair_of
 from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.templates import Texts
 from bot.vocabulary import IssueId, Permission
 
 TEXTS = Texts(__file__)
+KEPT_WISHES = 20
+"""Of one pull request."""
 
 
 @dataclass(frozen=True, slots=True)
 class Repair(Command):
     target: Mention | None = None
+    wish: Remark | None = None
+
+
+@kind("wish-typed")
+class WishTyped(Detail):
+    """The words of ``ecos repair ITEM WORDS``, stored as a text, since no comment has them."""
+
+    words: Span
 
 
 @kind("repair-refused")
@@ -48,16 +67,30 @@ class RepairRefused(Message):
     item: IssueId
 
 
+@kind("repair-waits")
+class RepairWaits(Message):
+    """The repair was noted, but the time or money of the issue ``item`` is used up."""
+
+    item: IssueId
+
+
+def _read(filling: Filling) -> Repair:
+    """Only the first word can name the item. A reference further on is part of the wish."""
+    filling.take_target()
+    return Repair(filling.filled.target, filling.take_rest())
+
+
 ROW = CommandSpec(
     value=Repair,
     group=Group.WORK,
     permission=Permission.TRIAGE,
     acting=True,
     slots=(Slot.TARGET,),
-    build=lambda filled: Repair(filled.target),
-    words=lambda command: item_words(command.target),
-    usage="/ecos repair [<item>]",
-    examples=("/ecos repair", "/ecos repair WAZAA#30"),
+    build=lambda _: Repair(),
+    read=_read,
+    words=lambda command: (*item_words(command.target), *remark(command.wish)),
+    usage="/ecos repair [<item>] [<words>]",
+    examples=("/ecos repair", "/ecos repair WAZAA#30", "/ecos repair WAZAA#30 round half to even"),
 )
 
 
@@ -76,19 +109,61 @@ def _ask(command: Repair, speaker: Speaker, situation: Situation) -> Answer:
     pulls = (pull for pull in _pulls(item, state) if is_agents(pull, state))
     if (pull := next((pull for pull in pulls if issue_of(pull, state)), None)) is None:
         return Answer(RepairRefused(item))
-    repair, by_agent = repair_of(pull, state), agent_of_bot(speaker.provenance.login, state)
-    others = (request for request in repair.requests if request.flaw is not Flaw.ASKED)
-    repair = replace(
-        repair,
-        requests=(*others, Request(f"asked:{situation.cause}", situation.now)),
-        attempts=repair.attempts if by_agent else 0,
-    )
-    return Answer(None, (RepairNoted(pull, repair),))
+    by_agent = agent_of_bot(speaker.provenance.login, state) is not None
+    wish = _find_wish(command, pull, speaker, situation)
+    request = Request(f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent)
+    repair = repair_of(pull, state)
+    others = [earlier for earlier in repair.requests if earlier.flaw is not Flaw.ASKED]
+    with_wishes = [earlier for earlier in repair.requests if earlier.wish][-KEPT_WISHES:]
+    repair = replace(repair, requests=(*others, *with_wishes, request))
+    if by_agent:
+        return Answer(None, (RepairNoted(pull, repair),))
+    counted = store_count(count_from_request(repair), pull, state)
+    issue = issue_of(pull, state)
+    if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
+        return Answer(None, counted)
+    if need_of(issue, state) in SPENT:
+        return Answer(RepairWaits(issue), counted)
+    lifted = lift_for_request(issue, speaker.provenance.login, state, situation.now)
+    return Answer(None, (*counted, *lifted))
+
+
+def _find_wish(
+    command: Repair, pull: IssueId, speaker: Speaker, situation: Situation
+) -> Wish | None:
+    """Return the command's words, unless they are on the pull request, where the agent reads them anyway."""
+    if typed := situation.observed.details.get(WishTyped):
+        return Wish(Holder(login=speaker.provenance.login), typed.words)
+    if command.wish is None or speaker.origin is None or speaker.origin.item == pull:
+        return None
+    words = Span(speaker.text, command.wish.start, command.wish.end)
+    return Wish(holder_of(speaker, situation.known), words)
+
+
+async def _store_typed_wish(asked: Asked, asking: Asking) -> Answers:
+    """Store the words that were typed on the terminal. They are erased with the item that they are about."""
+    if not isinstance(asked.inbound, OperatorSpoke):
+        return (), ()
+    for command, _ in asked.commands:
+        if not isinstance(command, Repair) or command.wish is None:
+            continue
+        if item := _find_item(command, None, asked.state):
+            text = salted(command.wish.words, asked.salt(), Place(item.repo, item.number))
+            return (WishTyped(Span(text.id, 0, len(text.content))),), (text,)
+    return (), ()
+
+
+def _find_item(command: Repair, here: IssueId | None, state: State) -> IssueId | None:
+    """Return the item that the command is about. ``here`` is ``None`` on the terminal."""
+    if command.target is None:
+        return here
+    home = state.repositories.get(here.repo) if here else None
+    found = name_lookup.look_up(command.target, home.snapshot if home else None, state)
+    return found[1] if found else None
 
 
 def _reads(command: Repair, here: IssueId | None, state: State) -> Iterator[str]:
-    home = state.repositories.get(here.repo) if here else None
-    item = item_named(command.target, here, home.snapshot, state) if here and home else None
+    item = _find_item(command, here, state)
     for pull in _pulls(item, state) if item else ():
         yield from around(pull, state)
 
@@ -98,7 +173,17 @@ def _refused(message: RepairRefused, audience: Audience) -> str:
     return TEXTS[audience.language].refused(name=name)
 
 
+def _waits(message: RepairWaits, audience: Audience) -> str:
+    name = audience.name(message.item) if audience.readable(message.item) else ""
+    return TEXTS[audience.language].waits(name=name)
+
+
 MEANING = CommandHandler(
-    Repair, _ask, _reads, lambda command, *place: other_repository(command.target, *place)
+    Repair,
+    _ask,
+    _reads,
+    lambda command, *place: other_repository(command.target, *place),
+    in_order=True,
 )
-WORDING = MessageRenderer(RepairRefused, _refused)
+NEEDS = Needs(lambda *_: (), ask=_store_typed_wish)
+WORDINGS = (MessageRenderer(RepairRefused, _refused), MessageRenderer(RepairWaits, _waits))

@@ -4,6 +4,7 @@ from bot.frozen import replace
 from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS, Repair
 from bot.state.fold.facts import Fold
@@ -17,6 +18,21 @@ class ConflictSeen(FeatureInbound):
 
     item: IssueId
     commit: str
+
+
+@kind("recount-due")
+class RecountDue(FeatureInbound):
+    """A repair of the pull request ``item`` may have succeeded, or the cause of its hold may be gone."""
+
+    item: IssueId
+
+
+@kind("turns-recounted")
+class TurnsRecounted(Fact):
+    """Only ``turns`` repairs of the run of ``item`` count against its limit."""
+
+    item: IssueId
+    turns: int
 
 
 @kind("repair-noted")
@@ -47,6 +63,12 @@ def _begin(branch: State, fact: RepairBegun, index: Index, now: Instant) -> None
         CLAIMS.put(branch, fact.item, replace(claim, pull=fact.pull), index)
 
 
+def _recount(branch: State, fact: TurnsRecounted, index: Index, now: Instant) -> None:
+    if run := AGENT_RUNS.of(branch).get(fact.item):
+        used = replace(run.used, turns=fact.turns)
+        AGENT_RUNS.put(branch, fact.item, replace(run, used=used), index)
+
+
 def _noted(fact: RepairNoted, log: LogText) -> str:
     name, repair = log.item(fact.item), fact.repair
     if repair is None:
@@ -57,10 +79,16 @@ def _noted(fact: RepairNoted, log: LogText) -> str:
     )
 
 
-FOLDS = (Fold(RepairNoted, _note), Fold(RepairBegun, _begin))
+FOLDS = (Fold(RepairNoted, _note), Fold(RepairBegun, _begin), Fold(TurnsRecounted, _recount))
 SENTENCES = (
     LogDescription(ConflictSeen, lambda seen, log: f"{log.item(seen.item)} has conflicts"),
     LogDescription(RepairNoted, _noted),
+    LogDescription(
+        RecountDue, lambda due, log: f"the repairs of {log.item(due.item)} are counted again"
+    ),
+    LogDescription(
+        TurnsRecounted, lambda fact, log: f"failed repairs of {log.item(fact.item)}: {fact.turns}"
+    ),
     LogDescription(
         RepairBegun,
         lambda fact, log: f"the claim of {log.item(fact.item)} is to repair {log.item(fact.pull)}",

@@ -7,6 +7,7 @@ from bot.features.claims.barriers import Barriers
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End, ItemClaimed
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import Reason
+from bot.features.claims.repairs.counting import count_failures, count_new_repair, store_count
 from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
 from bot.frozen import replace
 from bot.record.kind import Fact
@@ -65,18 +66,19 @@ def begun(
         return Reason.NOT_READY
     if not may_take(call.by, item, pull, state, now):
         return Reason.TAKEN
-    repair, claim = repair_of(pull, state), CLAIMS.of(state).get(item)
+    count, claim = count_failures(pull, state), CLAIMS.of(state).get(item)
+    repair = count_new_repair(count.repair, pull, state)
     handed = tuple(cause.key for cause in causes(pull, state))
     repair = replace(
         repair,
         maker=repair.maker if call.by == TERMINAL else call.by.agent,
         requests=tuple(_bound(r, pull, state, now) for r in repair.requests if r.key in handed),
         handed=handed,
-        attempts=repair.attempts + 1,
     )
     ended = (ClaimEnded(item, End.REMOVED),) if claim and not claim.holder.is_same(call.by) else ()
     claimed = ItemClaimed(item, call.by, lasting)
-    return *ended, claimed, RepairBegun(item, pull), RepairNoted(pull, repair)
+    counted = store_count(replace(count, repair=repair), pull, state)
+    return *ended, claimed, RepairBegun(item, pull), *counted
 
 
 def _bound(request: Request, pull: IssueId, state: State, now: Instant) -> Request:
@@ -92,7 +94,7 @@ def postponed(item: IssueId, state: State) -> tuple[Fact, ...]:
     if not (claim and claim.repairs and claim.pull):
         return ()
     repair = repair_of(claim.pull, state)
-    fewer = replace(repair, attempts=repair.attempts - 1)
+    fewer = replace(repair, attempts=repair.attempts - 1, excusable_after=None)
     return (RepairNoted(claim.pull, fewer),) if repair.attempts else ()
 
 
@@ -111,7 +113,8 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
         for request in repair.requests
     )
     handed = tuple(key for key in repair.handed if key not in unanswered)
-    return (RepairNoted(pull, replace(repair, requests=requests, handed=handed)),)
+    unfinished = replace(repair, requests=requests, handed=handed, excusable_after=None)
+    return (RepairNoted(pull, unfinished),)
 
 
 def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:

@@ -3,13 +3,14 @@
 from collections.abc import Iterator
 
 from bot.features.claims.inbounds import ClaimDue, WorkCalled
-from bot.features.claims.repairs.facts import ConflictSeen, RepairNoted
+from bot.features.claims.repairs.counting import count_from_request, store_count
+from bot.features.claims.repairs.facts import ConflictSeen, RecountDue, RepairNoted
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.comment import comment_of
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, LookDue, ReviewDismissed
 from bot.record.snapshots import Actor, ItemSnapshot, Verdict
 from bot.state.feature_tables.agents import agent_of_bot, bot_works_in
@@ -34,7 +35,7 @@ CLOCK_SKEW = 60_000
 
 
 def noticed(inbound: Inbound, situation: Situation) -> Decision:
-    state, facts = situation.known, list[RepairNoted]()
+    state, facts = situation.known, list[Fact]()
     for pull in _pulls(inbound, state):
         before = repair_of(pull, state)
         if not _may_be_own(state.items[pull], state):
@@ -44,11 +45,19 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
         unnamed = not before.maker and is_own_branch(pull, state)
         after = replace(before, maker=maker_of(pull, state)) if unnamed else before
         after = _reviewed(after, inbound, situation)
-        if after != before:
+        if _has_new_request_of_person(before, after):
+            facts += store_count(count_from_request(after), pull, state)
+        elif after != before:
             facts.append(RepairNoted(pull, after))
     if isinstance(inbound, ConflictSeen):
         return Decision((*facts, OperatorAnswered(())))
     return Decision(tuple(facts)) if facts else NOTHING
+
+
+def _has_new_request_of_person(before: Repair, after: Repair) -> bool:
+    known = {request.key for request in before.requests}
+    reviews = (request for request in after.requests if request.flaw is Flaw.CHANGES)
+    return any(request.key not in known and not request.by_agent for request in reviews)
 
 
 def _may_be_own(pull: ItemSnapshot, state: State) -> bool:
@@ -62,7 +71,7 @@ def _pulls(inbound: Inbound, state: State) -> list[IssueId]:
         case CommentWritten() | ItemWritten():
             is_pull = inbound.item.kind is ItemKind.PULL_REQUEST
             pulls = [inbound.item.id] if is_pull else []
-        case ReviewDismissed() | LookDue() | ConflictSeen():
+        case ReviewDismissed() | LookDue() | ConflictSeen() | RecountDue():
             pulls = [inbound.item]
         case ClaimDue() | WorkCalled():
             pulls = [*closers(inbound.item, state)]
@@ -108,9 +117,10 @@ def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
                 return judged
             at, key = review.created_at, f"review:{review.id}"
             heads = _heads(pull.id, inbound.commit, at, state)
-            request = Request(key, situation.now, heads, reviewer.id, review.id, at)
-            attempts = repair.attempts if reviewer.bot else 0
-            return replace(judged, requests=(*judged.requests, request), attempts=attempts)
+            request = Request(
+                key, situation.now, heads, reviewer.id, review.id, at, by_agent=reviewer.bot
+            )
+            return replace(judged, requests=(*judged.requests, request))
         case ItemWritten(item=pull, head=str(head)):
             requests = (_outlasting(one, head, pull.updated_at) for one in repair.requests)
             return replace(repair, requests=tuple(requests))

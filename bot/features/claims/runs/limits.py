@@ -11,6 +11,7 @@ from bot.state.feature_tables.agents import profiles
 from bot.state.feature_tables.attempts import (
     ACCOUNTS,
     AGENT_RUNS,
+    MOST_TURNS,
     Account,
     Backoff,
     Booking,
@@ -26,7 +27,6 @@ from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 
 DEFAULTS = {"slots": 1, "attempts": 3, "minutes": 120 * 60_000}
-MOST_TURNS = 2
 SMALLEST_PART, SMALLEST_PART_BESIDE_OTHERS = 20, 4
 """No attempt starts with less than this part of a full allowance, since it would fail. Others may leave more."""
 

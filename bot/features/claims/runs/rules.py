@@ -7,6 +7,7 @@ from bot.features.claims.hold_facts import QuestionAsked, QuestionPosted
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.repairs import rules as repairs
+from bot.features.claims.repairs.counting import count_failures
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.repairs.tracking import maker_of
 from bot.features.claims.rules import act
@@ -106,7 +107,7 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     claiming = WorkCalled(item, Verb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claimed := act(claiming, state, now), WorkRefused):
         return NOTHING
-    run = continued(item, state, now)
+    run = prepare_run(item, call.pull, state, now)
     if need := budget.need(run, turn=turn):
         return _asked(call, need, call.by, item)
     number = run.attempts[-1].number + 1 if run.attempts else 1
@@ -117,6 +118,15 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
     begun = AttemptBegun(item, attempt, booking, call.plan, call.skills)
     return Decision((*(_as_turn(fact, run, state) for fact in claimed), begun))
+
+
+def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant) -> Run:
+    """Return the run as an attempt finds it. Before a repair of ``pull``, those that succeeded leave its count."""
+    run = continued(item, state, now)
+    if pull is None:
+        return run
+    turns = min(run.used.turns, count_failures(pull, state).turns)
+    return replace(run, used=replace(run.used, turns=turns))
 
 
 def _as_turn(fact: Fact, run: Run, state: State) -> Fact:

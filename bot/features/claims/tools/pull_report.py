@@ -10,6 +10,7 @@ from bot.api.caller import Caller
 from bot.api.fitting import fitted
 from bot.features.claims.repairs.evidence import add_place, describe_failures, shorten_hunks
 from bot.features.claims.repairs.rows import PullDetails, ReviewRow
+from bot.features.claims.tools.wishes import list_wishes
 from bot.github.changes import Review
 from bot.github.evidence.failures import Failure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
@@ -153,6 +154,7 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
             "needs_repair": flaws(pull, caller.state),
         }
     )
+    result.reviews += await list_wishes(caller, pull)
     result.reviews += reversed(reviews)
     result.failures += ((name, failure) for failure in feedback.failures)
 

@@ -94,3 +94,10 @@ def test_done_right_after_the_opening_says_to_call_again(shift: Shift) -> None:
         shift.call("ada", done)
     shift.settle()
     assert shift.call("ada", done)["ok"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("at_line", [False, True])
+def test_a_wish_in_a_review_is_found(shift: Shift, at_line: bool) -> None:
+    shift.do(acts.Review("anna", WAZAA, NUMBER, "/ecos repair rename it", at_line=at_line))
+    assert shift.repairs() == ["repair-requested"]

@@ -91,6 +91,27 @@ def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
     assert not shift.repairs()
 
 
+def test_repairs_after_which_ci_passed_do_not_count(shift: Shift) -> None:
+    for _ in range(MOST_REPAIRS + 1):
+        shift.fail()
+        assert shift.repairs() == FAILED
+        shift.push()
+        shift.do(acts.SetStatus("anna", WAZAA, "ci/build", "success", NUMBER))
+        shift.push()
+
+
+def test_an_answered_request_leaves_three_repairs_for_a_failure(shift: Shift) -> None:
+    shift.says("tom", PULL, "/ecos repair rename it")
+    assert shift.repairs() == ASKED
+    shift.settle()
+    given = []
+    for _ in range(MOST_REPAIRS + 1):
+        shift.push()
+        shift.fail()
+        given.append(shift.repairs())
+    assert given == [*[FAILED] * MOST_REPAIRS, []]
+
+
 @pytest.mark.parametrize("end", ["approval", "dismissal", "push", None])
 def test_requested_changes_stand_until_they_are_withdrawn(shift: Shift, end: str | None) -> None:
     review = shift.review("tom", "changes_requested")

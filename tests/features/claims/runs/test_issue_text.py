@@ -6,6 +6,7 @@ import pytest
 
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.clients import Ending
 from bot.record.policy import AgentRules
 from bot.text.section import with_section
@@ -94,3 +95,11 @@ def test_removing_the_label_stops_the_agent():
     assert check_finished_work(harness, job) is Ending.STOPPED
     harness.settle()
     assert harness.beat(job).stop is Ending.STOPPED
+
+
+def test_nothing_is_pushed_while_github_does_not_show_the_issue():
+    harness = RunHarness()
+    job = harness.job()
+    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", f"/{job.number}$", 10_000),))
+    assert harness.beat(job).stop is None
+    assert check_finished_work(harness, job) is Ending.PUSH_FAILED

@@ -63,30 +63,22 @@ def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -
     assert not harness.end(job, Ending.NO_CHANGE).asked
 
 
-def test_checks_and_reviews_start_two_turns_in_any_slot_and_then_a_question() -> None:
+def test_checks_and_reviews_start_turns_in_any_slot() -> None:
     harness = RunHarness()
     harness.deliver(harness.job())
     failure: acts.Act = acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER, "2 tests failed")
     review: acts.Act = acts.Review("tom", WAZAA, NUMBER, "No", verdict="changes_requested")
-    for _ in range(2):
-        for slot, (act, why) in enumerate(
-            ((failure, "checks-failed"), (review, "changes-requested")), 2
-        ):
-            harness.act(act)
-            harness.settle()
-            if harness.listing().runs[0].turns == 2 and act is failure:
-                assert harness.next().job is None
-                assert harness.listing().runs[0].needs == "turns"
-                harness.settle()
-                harness.says("anna", harness.issue, "Once more")
-            job = harness.job(slot)
-            assert (job.needs_repair, job.pull_request) == ((why,), NUMBER)
-            assert job.branch == f"ecos/{job.number}-a-part"
-            harness.does(acts.Push, "anna", f"WAZAA#{NUMBER}")
-            assert harness.beat(job).stop is None
-            harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
-            assert harness.next().job is None
-    assert harness.listing().runs[0].turns == 4
+    for slot, act, why in ((2, failure, "checks-failed"), (3, review, "changes-requested")):
+        harness.act(act)
+        harness.settle()
+        job = harness.job(slot)
+        assert (job.needs_repair, job.pull_request) == ((why,), NUMBER)
+        assert job.branch == f"ecos/{job.number}-a-part"
+        harness.does(acts.Push, "anna", f"WAZAA#{NUMBER}")
+        assert harness.beat(job).stop is None
+        harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
+        assert harness.next().job is None
+    assert harness.listing().runs[0].turns == 2
 
 
 @long

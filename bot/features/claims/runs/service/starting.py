@@ -13,9 +13,9 @@ from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.rules import forbidden
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.branches import is_runners
-from bot.features.claims.runs.facts import BeatCalled, StartCalled, continued
+from bot.features.claims.runs.facts import BeatCalled, StartCalled
 from bot.features.claims.runs.limits import budget_of
-from bot.features.claims.runs.rules import claim_of, started, time_until_lost
+from bot.features.claims.runs.rules import claim_of, prepare_run, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice
 from bot.features.claims.runs.service.issue_text import IssueChanges, digest_known_text, is_vouched
 from bot.features.claims.runs.service.pulls import Conflicts, branch_of
@@ -238,7 +238,7 @@ class Starter:
         self, caller: Caller, asked: types.Next, item: IssueId, pull: IssueId | None
     ) -> tuple[StartCalled, tuple[Text, ...]]:
         choice, lasting = self._choice(caller, asked), Duration(asked.lasting * 1000)
-        run = continued(item, caller.state, caller.ports.now())
+        run = prepare_run(item, pull, caller.state, caller.ports.now())
         need = choice.budget.need(run, turn=pull is not None)
         texts = question_for(self._calls, caller, item, need)
         call = StartCalled(item, caller.holder, asked.runner, choice.declared, lasting, "", pull)

@@ -1,0 +1,27 @@
+"""Gives an agent the words of ``/ecos repair WORDS`` that it would not find on the pull request."""
+
+from bot.api.caller import Caller
+from bot.features.claims.repairs.rows import ReviewRow
+from bot.messaging.events.formats import timestamp
+from bot.state.feature_tables.repairs import open_requests
+from bot.vocabulary import IssueId
+
+
+async def list_wishes(caller: Caller, pull: IssueId) -> list[ReviewRow]:
+    """Return the open requests that were written elsewhere than on ``pull``, the newest first."""
+    rows = []
+    for request in reversed(open_requests(pull, caller.state)):
+        if (wish := request.wish) is None:
+            continue
+        if (text := caller.words(wish.words.text)) is None:  # Its comment was deleted.
+            continue
+        passage = await caller.passage(text[wish.words.start : wish.words.end], wish.by, pull.repo)
+        row = ReviewRow(
+            pull_request=str(caller.name(pull)),
+            by=wish.by.login,
+            origin=passage.origin,
+            at=timestamp(request.at),
+            text=passage.text(),
+        )
+        rows.append(row)
+    return rows

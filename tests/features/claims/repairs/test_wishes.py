@@ -1,0 +1,102 @@
+"""The words after ``/ecos repair`` reach the agent, wherever they were written."""
+
+import pytest
+
+from bot.commands.command import Mistake
+from bot.commands.parser import parse
+from bot.features.claims.tools.arguments import Context
+from bot.lab.sandbox import acts
+from bot.text.relations import grammar
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
+
+WISH = "round half to even, as in #3"
+
+
+@pytest.fixture
+def shift():
+    shift = Shift()
+    shift.deliver()
+    return shift
+
+
+def read_reviews(shift):
+    reviews = shift.call("ada", Context(ISSUE))["reviews"]
+    return [(review["by"], review["origin"], review["text"]) for review in reviews]
+
+
+@pytest.mark.parametrize(
+    ("line", "number", "wish"),
+    [
+        ("repair", None, None),
+        ("repair #3.", 3, None),
+        ("repair do it as in #3", None, "do it as in #3"),
+        ("repair #3's way is better", None, "#3's way is better"),
+        ("repair #3 use --force from now on!", 3, "use --force from now on!"),
+        ("repair WAZAA #3: 2 spaces, not 4.", 3, "2 spaces, not 4."),
+        ("repair 2 spaces", None, "2 spaces"),
+        ("repair use 4", None, "use 4"),
+        ("repair --force is wrong", None, "--force is wrong"),
+        ('repair: the 5" screen, "wide', None, 'the 5" screen, "wide'),
+        ("repair : arrondis à l’unité", None, "arrondis à l’unité"),
+    ],
+)
+def test_only_the_first_word_can_be_the_item(line, number, wish):
+    (placed,) = parse(f"Thanks.\n/ecos {line}\nBye", grammar(aliases=("WAZAA",)))
+    command = placed.command
+    assert (command.target and command.target.number) == number
+    assert (command.wish and command.wish.words) == wish
+
+
+@pytest.mark.parametrize(("words", "meant"), [("30", "#30"), ("WAZAA 30", "WAZAA#30")])
+def test_a_bare_number_is_a_mistyped_item(words, meant):
+    (placed,) = parse(f"/ecos repair {words}", grammar(aliases=("WAZAA",)))
+    assert isinstance(placed.command, Mistake)
+    assert placed.command.suggestion == meant
+
+
+@pytest.mark.parametrize(("thread", "item"), [(ISSUE, ""), ("FLUENCE#20", f"gerivdb/{ISSUE}")])
+def test_words_in_another_thread_are_listed_with_the_reviews(shift, thread, item):
+    shift.says("anna", thread, f"Not for the agent.\n/ecos repair {item} {WISH}")
+    assert shift.repairs() == ["repair-requested"]
+    assert read_reviews(shift) == [("anna", "maintainer", WISH)]
+
+
+@pytest.mark.parametrize(
+    "act",
+    [
+        acts.Comment("anna", WAZAA, NUMBER, f"/ecos repair {WISH}"),
+        acts.Review("anna", WAZAA, NUMBER, f"/ecos repair {WISH}"),
+        acts.Review("anna", WAZAA, NUMBER, f"/ecos repair {WISH}", at_line=True),
+    ],
+    ids=["comment", "review", "line"],
+)
+def test_words_on_the_pull_request_are_listed_once(shift, act):
+    shift.do(act)
+    assert shift.repairs() == ["repair-requested"]
+    assert read_reviews(shift) == [("anna", "maintainer", f"/ecos repair {WISH}")]
+
+
+def test_words_on_the_terminal_are_kept_until_a_repair_answers_them(shift):
+    shift.type("repair", PULL, *WISH.split())
+    shift.type("repair", ISSUE, "Add a test.\nAnd a line in the manual.")
+    shift.die()
+    shift.settle()
+    assert shift.repairs() == ["repair-requested"]
+    assert read_reviews(shift) == [
+        ("root", "maintainer", "Add a test.\nAnd a line in the manual."),
+        ("root", "maintainer", WISH),
+    ]
+    shift.finish()
+    assert (read_reviews(shift), shift.repairs()) == ([], [])
+
+
+def test_the_words_of_a_deleted_comment_are_gone(shift):
+    comment = shift.say("anna", ISSUE, f"/ecos repair {WISH}")
+    shift.settle()
+    shift.do(acts.DeleteComment("anna", comment))
+    assert read_reviews(shift) == []
+
+
+def test_the_words_of_an_agent_keep_their_origin(shift):
+    shift.says("renobot", ISSUE, f"/ecos repair {WISH}")
+    assert [origin for _, origin, _ in read_reviews(shift)] == ["agent"]

@@ -1,0 +1,227 @@
+"""Only repairs that failed count, and the holds of a run end with their cause."""
+
+import pytest
+
+from bot.features.claims.repairs.counting import MOST_RESETS
+from bot.features.claims.repairs.facts import ConflictSeen
+from bot.features.claims.tools.arguments import Ask
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.state.feature_tables.attempts import MOST_TURNS
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness
+from tests.features.claims.test_holds import brief
+
+PULL = f"WAZAA#{NUMBER}"
+
+
+class Repairs(RunHarness):
+    """A run whose pull request is open."""
+
+    def __init__(self):
+        super().__init__()
+        self.deliver(self.job())
+
+    def report(self, result, check="tests"):
+        self.act(acts.SetStatus("anna", WAZAA, check, result, NUMBER))
+        self.settle()
+
+    def conflict(self):
+        pull = self.id(PULL)
+        self.run(self.log_calls.decide(ConflictSeen(pull, self.state.heads[pull])))
+
+    def push(self):
+        self.does(acts.Push, "anna", PULL)
+
+    def repair(self, *, pushes=True, **ending):
+        """Deliver the next repair. Returns whether one started."""
+        if (job := self.next().job) is None:
+            return False
+        self.end(job, Ending.PULL_REQUEST, pull_request=NUMBER, **ending)
+        if pushes:
+            self.push()
+        return True
+
+    def count_repairs(self, cause, most=5, **how):
+        """Count the repairs that start while ``cause`` keeps coming back."""
+        for count in range(most):
+            cause()
+            if not self.repair(**how):
+                self.settle()
+                return count
+        return most
+
+    def use_up_repairs(self, **how):
+        assert self.count_repairs(lambda: self.report("failure"), **how) == MOST_TURNS
+        assert self.need == "turns"
+
+    @property
+    def need(self):
+        return self.listing().runs[0].needs
+
+
+@pytest.fixture
+def run():
+    return Repairs()
+
+
+def test_resolved_conflicts_do_not_count(run):
+    assert run.count_repairs(run.conflict) == 5
+    run.use_up_repairs()
+
+
+def test_a_conflict_that_comes_back_without_a_new_commit_counts(run):
+    assert run.count_repairs(run.conflict, pushes=False) == MOST_TURNS
+
+
+def test_a_resolved_conflict_excuses_no_other_repair(run):
+    run.report("failure")
+    assert run.repair()
+    assert run.count_repairs(run.conflict, most=2) == 2
+    assert run.count_repairs(lambda: run.report("failure")) == MOST_TURNS - 1
+
+
+def test_a_success_is_counted_even_if_the_next_failure_comes_with_it(run):
+    run.conflict()
+    job = run.job()
+    run.push()
+    run.report("failure")
+    run.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
+    assert not run.job().is_last
+
+
+def test_answered_requests_do_not_count(run):
+    assert run.count_repairs(lambda: run.says("anna", PULL, "/ecos repair once more")) == 5
+    run.use_up_repairs()
+
+
+def test_repairs_that_break_off_count(run):
+    run.says("anna", PULL, "/ecos repair rename it")
+    assert run.count_repairs(lambda: None, broke_off=True) == MOST_TURNS
+
+
+@pytest.mark.parametrize("by_review", [True, False])
+def test_the_requests_of_an_agent_always_count(run, by_review):
+    def request():
+        run.report("success")
+        if by_review:
+            run.act(acts.Review("renobot", WAZAA, NUMBER, "No", verdict="changes_requested"))
+        else:
+            run.say("renobot", PULL, "/ecos repair once more")
+        run.settle()
+
+    assert run.count_repairs(request) == MOST_TURNS
+
+
+def test_a_quick_check_that_passes_does_not_excuse_a_slow_one(run):
+    def report_both():
+        run.report("success", "lint")
+        run.report("failure")
+
+    assert run.count_repairs(report_both) == MOST_TURNS
+
+
+def test_green_checks_reset_the_count_but_not_for_ever(run):
+    def pass_then_fail():
+        run.report("success")
+        run.report("failure")
+
+    assert run.count_repairs(pass_then_fail, most=20) == MOST_RESETS + MOST_TURNS
+
+
+@pytest.mark.parametrize("place", ["pull request", "issue", "terminal", "review", "answer"])
+def test_a_person_gets_a_repair_after_they_were_used_up(run, place):
+    run.use_up_repairs()
+    if place == "terminal":
+        run.type("repair", PULL, "use the cache")
+    elif place == "review":
+        run.act(acts.Review("tom", WAZAA, NUMBER, "Use the cache", verdict="changes_requested"))
+    elif place == "answer":
+        run.say("anna", run.issue, "Use the cache")
+    else:
+        run.say("anna", run.issue if place == "issue" else PULL, "/ecos repair use the cache")
+    run.settle()
+    assert run.need is None
+    run.use_up_repairs()
+
+
+@pytest.mark.parametrize("writer", ["rita", "renobot"])
+def test_nobody_else_does(run, writer):
+    run.use_up_repairs()
+    run.says(writer, PULL, "/ecos repair use the cache")
+    assert (run.next().job, run.need) == (None, "turns")
+
+
+@pytest.mark.parametrize("wait", ["stop", "question"])
+def test_the_command_ends_a_stop_and_an_agents_question(run, wait):
+    run.report("failure")
+    job = run.job()
+    if wait == "stop":
+        run.says("anna", PULL, "/ecos stop")
+    else:
+        run.call(PROFILE, Ask(run.issue, "Which one?", job.token))
+    run.end(job, Ending.STOPPED)
+    assert run.next().job is None
+    run.says("anna", PULL, "/ecos repair take the second")
+    assert run.repair()
+
+
+def test_a_request_allows_no_more_time(run):
+    run.limit(minutes=10)
+    run.use_up_repairs(seconds=300)
+    run.says("anna", PULL, "/ecos repair use the cache")
+    assert (run.next().job, run.need) == (None, "minutes")
+    run.says("anna", PULL, "/ecos repair please")
+    assert (run.next().job, run.need) == (None, "minutes")
+    assert run.said(PULL)[-1].startswith("The repair waits")
+    run.says("anna", run.issue, "Yes")
+    assert run.repair()
+
+
+def read_comments(run):
+    run.wait(10 * MINUTE)
+    return [comment.body for comment in run.world.store.comments_on(run.id(run.issue))]
+
+
+def test_the_hold_ends_when_ci_is_green(run):
+    run.use_up_repairs()
+    run.push()
+    run.report("success", "lint")
+    assert run.need == "turns"
+    assert any("still needs work" in line for line in brief(run))
+    assert any("asked for a person" in comment for comment in read_comments(run))
+
+    run.report("success")
+
+    assert run.need is None
+    assert not any("still needs work" in line for line in brief(run))
+    assert not any("asked for a person" in comment for comment in read_comments(run))
+    run.use_up_repairs()
+
+
+def test_the_hold_ends_when_the_pull_request_is_reopened(run):
+    run.does(acts.CloseIssue, "anna", PULL)
+    assert (run.next().job, run.need) == (None, "rejected")
+    run.does(acts.ReopenIssue, "anna", PULL)
+    assert (run.next().job, run.need) == (None, None)
+    run.report("failure")
+    assert run.job().pull_request == NUMBER
+
+
+def test_the_hold_ends_when_the_base_is_fixed(run):
+    def fail_workflow():
+        run.act(acts.EndWorkflow("anna", WAZAA, "build", "failure", NUMBER))
+        run.settle()
+
+    assert run.count_repairs(fail_workflow) == MOST_TURNS
+    for result in ("failure", "success"):
+        run.act(acts.WriteFile("anna", WAZAA, "base.txt", result))
+        run.act(acts.EndWorkflow("anna", WAZAA, "build", result))
+        run.settle()
+    assert run.job().needs_repair == ("base-fixed",)
+
+
+def test_green_ci_does_not_end_a_persons_stop(run):
+    run.says("anna", PULL, "/ecos stop")
+    run.report("success")
+    assert run.need == "stopped"
