@@ -18,7 +18,16 @@ import click
 import structlog
 
 from bot.cli.client.running_demo import Demo, announced
-from bot.cli.lab.stories import AUDITED, RUN, SHOWCASE, TEAM, read_story, story_path, wrong_story
+from bot.cli.lab.stories import (
+    AUDITED,
+    NIGHT,
+    RUN,
+    SHOWCASE,
+    TEAM,
+    read_story,
+    story_path,
+    wrong_story,
+)
 from bot.cli.output.formatting import wants_json
 from bot.cli.terminal import json_option
 from bot.config.crews import read_crew_settings
@@ -37,6 +46,7 @@ from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
+from bot.lab.runs import night
 from bot.lab.runs.lab import MACHINE, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story
@@ -77,14 +87,18 @@ class DemoOptions:
 
     @property
     def has_runner(self) -> bool:
-        return self.story.resolve() == story_path(RUN).resolve()
+        return self.is_night or self.story.resolve() == story_path(RUN).resolve()
+
+    @property
+    def is_night(self) -> bool:
+        return self.story.resolve() == story_path(NIGHT).resolve()
 
 
 @click.command("demo")
 @click.option("--once", is_flag=True, help="Play, check the result, and end.")
 @json_option("Print the audit as one JSON object.")
 @click.option(
-    "--story", metavar="FILE", help="Play `ecosystem`, `agents`, `run`, `first` or a file."
+    "--story", metavar="FILE", help="Play `ecosystem`, `agents`, `run`, `night`, `first` or a file."
 )
 @click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
@@ -123,7 +137,8 @@ def demo_command(**chosen: Any) -> int:
         )
     if programme.has_runner and (programme.sabotage or not calm):
         raise click.UsageError(
-            f"`{RUN}` plays in real time on one replica: leave out --chaos, --sabotage, --replicas and --pbft."
+            f"`{programme.story.stem}` plays in real time on one replica: "
+            "leave out --chaos, --sabotage, --replicas and --pbft."
         )
     if WINDOWS and (programme.pbft or programme.replicas > 1):
         raise Misconfigured("--replicas and --pbft need Linux or macOS: leave them out, or use WSL")
@@ -221,18 +236,24 @@ async def _give(programme: DemoOptions) -> int:
 
 
 async def _run_agents(programme: DemoOptions) -> int:
-    """Play and audit the story of ``ecos run``, and return the exit code."""
+    """Play and audit a story of ``ecos run``, and return the exit code."""
     stop, story, began = stop_event(), read_story(programme.story), time.monotonic()
-    variant = Variant(dashboard=not programme.once, poll=programme.poll, crews=programme.crews)
+    poll = programme.poll or (PollAs.TOKEN if programme.is_night else None)
+    variant = Variant(dashboard=not programme.once, poll=poll, crews=programme.crews)
     with _folder(programme.keep) as folder, ExitStack() as stack:
         async with run_lab(folder, story, variant, programme.port) as lab:
-            audience, plan = lab.stage, Plan(lab, _tell, not programme.once)
-            _tell(SCRIPTED)
+            audience = lab.stage
+            plan = (
+                night.Night(lab, _tell)
+                if programme.is_night
+                else Plan(lab, _tell, not programme.once)
+            )
+            _tell(night.SCRIPTED if programme.is_night else SCRIPTED)
             if not programme.once:
                 stack.enter_context(_announced(programme, folder, audience))()
-                _tell(
-                    f"Look at  {page_of(audience.world.store, lab.issue(PLAN), audience.box.url)}"
-                )
+                if not programme.is_night:
+                    page = page_of(audience.world.store, lab.issue(PLAN), audience.box.url)
+                    _tell(f"Look at  {page}")
                 _tell(dashboard_line(audience.run.dashboard, audience.world.store))
                 logs = f"run logs {quote('shop/db#2')} --folder {quote(str(lab.folder / MACHINE))}"
                 _tell(f"Try      {command_line('run status')}\n         {command_line(logs)}")

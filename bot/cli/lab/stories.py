@@ -15,6 +15,8 @@ TEAM = "agents"
 """After the acts of this story, a team works through its plan."""
 RUN = "run"
 """After the acts of this story, ``ecos run`` works through its plan."""
+NIGHT = "night"
+"""In the repositories of this story, ``ecos run`` works through outages."""
 _OURS = Path(__file__).parents[2] / "lab" / "sandbox" / "stories"
 
 

@@ -21,7 +21,9 @@ HEARTBEAT_S = 0.5
 TRIAL = "ecos-trial.txt"
 """The file that the runner's trivial task asks for. That task takes no step of a script."""
 OUTAGE = "gateway-is-down"
-"""While FOLDER has this file, each start fails, and takes no step of a script."""
+"""While FOLDER has this file, each agent fails. One that starts then takes no step of a script."""
+HOLD = "agents-are-held"
+"""While FOLDER has this file, no agent finishes."""
 REFUSED = "refused-starts"
 """The file with a line for each of those starts."""
 
@@ -45,9 +47,11 @@ def work(scripts: Path, prompt: str) -> int:
             path.write_bytes(MARKER.sub("", text).encode())
     _edit(step, item)
     deadline = time.monotonic() + step.get("seconds", 0)
-    while (left := deadline - time.monotonic()) > 0:
+    while (left := deadline - time.monotonic()) > 0 or (scripts / HOLD).exists():
         _say("Working")
-        time.sleep(min(left, HEARTBEAT_S))
+        time.sleep(min(left, HEARTBEAT_S) if left > 0 else HEARTBEAT_S)
+    if (scripts / OUTAGE).exists():
+        return _fail_without_model(scripts, item)
     if step.get("ask"):
         claim = ("--token", os.environ["ECOS_CLAIM"])
         _run(sys.executable, "-m", "bot", "ask", item, step["ask"], *claim)

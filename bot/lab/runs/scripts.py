@@ -57,11 +57,18 @@ class Scripts:
 
     def set_gateway(self, *, is_up: bool) -> None:
         """Begin or end an outage of the agent's imaginary model."""
+        self._set_flag(agent.OUTAGE, is_set=not is_up)
+
+    def hold_agents(self, *, is_held: bool) -> None:
+        """Keep all agents at work, or let them finish."""
+        self._set_flag(agent.HOLD, is_set=is_held)
+
+    def _set_flag(self, name: str, *, is_set: bool) -> None:
         self.folder.mkdir(parents=True, exist_ok=True)
-        if is_up:
-            (self.folder / agent.OUTAGE).unlink(missing_ok=True)
+        if is_set:
+            (self.folder / name).touch()
         else:
-            (self.folder / agent.OUTAGE).touch()
+            (self.folder / name).unlink(missing_ok=True)
 
     def count_refused_starts(self) -> int:
         """Count the starts of the agent during outages."""

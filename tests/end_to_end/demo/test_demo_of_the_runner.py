@@ -63,3 +63,13 @@ async def stop_and_release(tmp_path: Path) -> None:
         log = (lab.folder / "runner/logs/shop+db+1.log").read_text("utf-8")
         assert log.startswith("=== attempt 1\n")
         assert "\n=== attempt 2\n" in log
+
+
+@pytest.mark.long
+def test_night_of_outages_ends_with_28_green_pull_requests_and_two_questions():
+    ended = demo("--story", "night", "--once", "--json")
+
+    found = report(ended)
+    assert found["failures"] == [], ended.stderr
+    assert (found["green"], found["questions"]) == (28, 2)
+    assert 0 < found["starts_during_outages"][0] <= 3 * 10

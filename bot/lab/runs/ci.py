@@ -1,0 +1,52 @@
+"""The scripted CI: one workflow that lints each new commit of a default branch or a pull request."""
+
+from dataclasses import dataclass, field
+
+from bot.lab.runs.lab import USER, Lab
+from bot.lab.runs.person import closed_by
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.check_records import NEVER_STARTED
+from bot.lab.sandbox.model.commits import tip
+from bot.vocabulary import RepoId
+
+WORKFLOW = "lint"
+UNTIDY = "UNTIDY"
+"""The workflow fails while a file has this word."""
+
+
+@dataclass(slots=True)
+class ScriptedCi:
+    lab: Lab
+    starts_jobs: bool = True
+    slow: set[str] = field(default_factory=set)
+    """The issues whose pull requests get no result for now."""
+    results: dict[str, str] = field(default_factory=dict)
+    """The last conclusion for each commit."""
+
+    def run_jobs(self) -> None:
+        """End a run for each commit that has none yet, or whose run was started again."""
+        store = self.lab.stage.world.store
+        waiting = {run.head_sha for run in store.waiting_runs()}
+        heads: list[tuple[RepoId, int | None, str]] = [
+            (repo, None, tip(store, repo)) for repo in store.repositories
+        ]
+        heads += (
+            (pull.at.repo, pull.at.number, pull.branch.head)
+            for pull in store.issues.values()
+            if pull.branch and pull.open and self.slow.isdisjoint(closed_by(store, pull))
+        )
+        for repo, number, commit in heads:
+            if commit not in self.results or commit in waiting:
+                self._run_job(repo, number, commit)
+
+    def _run_job(self, repo: RepoId, number: int | None, commit: str) -> None:
+        files = self.lab.git.git.files(repo, commit)
+        errors = [f"{path} is untidy" for path in files if UNTIDY.encode() in files[path]]
+        conclusion = "failure" if errors else "success"
+        if not self.starts_jobs:
+            conclusion = NEVER_STARTED
+        self.results[commit] = conclusion
+        store = self.lab.stage.world.store
+        name = store.full_name(store.repositories[repo])
+        printed = "\n".join(errors) or None
+        self.lab.act(acts.EndWorkflow(USER, name, WORKFLOW, conclusion, number, summary=printed))
