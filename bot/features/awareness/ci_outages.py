@@ -10,6 +10,7 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import Concern, Signal
 from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
+from bot.record.clients import BASE_FAULTS
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.state.feature_tables.branches import BRANCHES, based_on
 from bot.state.feature_tables.claims import closers
@@ -29,9 +30,13 @@ def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
     state = work.state
     pulls = {pull for item in items for pull in closers(item, state) if pull.repo in work.watched}
     causes = defaultdict[tuple[Concern, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
+    # The line about the runner says already that these bases fail.
+    faults = work.runner_faults.items()
+    named_by_runners = {item.repo for item, attempt in faults if attempt.ending in BASE_FAULTS}
     for pull in sorted(pulls):
         for run in failed_runs(pull, state) if is_agents(pull, state) else ():
-            if rule := _find_rule(pull, run, state):
+            rule = _find_rule(pull, run, state)
+            if rule and not (rule is Concern.BASE_FAILS and pull.repo in named_by_runners):
                 base = pull.repo, BRANCHES.of(state)[pull].base
                 causes[rule, None if rule is Concern.CI_NOT_STARTED else base].append((pull, run))
     for (rule, _), held in causes.items():

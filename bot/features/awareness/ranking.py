@@ -167,7 +167,7 @@ def sentence(
             next((one for one in run.attempts if one.ended == signal.since), None) if run else None
         )
         values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
-        values["name"] = audience.short(signal.item)
+        values["name"] = str(audience.short(signal.item))
     if signal.rule in ci_outages.RULES:
         values |= ci_outages.describe_check(signal, audience)
     if signal.rule in _ASKED:

@@ -195,7 +195,9 @@ class Lab:
             await process.stop(GRACE_S)
             await cancel(reading)
 
-    async def until(self, condition: Callable[[], object], *runners: Runner) -> None:
+    async def until(
+        self, condition: Callable[[], object], *runners: Runner, glance: float = GLANCE_S
+    ) -> None:
         """Let the person work until ``condition`` holds. Raises Outage if a runner ends first, or nothing happens."""
         seen, since = None, time.monotonic()
         while not condition():
@@ -214,7 +216,7 @@ class Lab:
                 if one.ended and not condition():
                     said = one.errors.read_text("utf-8", "replace")[-3_000:]
                     raise Outage(f"ecos run ended with {one.process.returncode}: {said}")
-            await asyncio.sleep(GLANCE_S)
+            await asyncio.sleep(glance)
 
 
 @asynccontextmanager

@@ -15,6 +15,7 @@ from bot.lab.runs.ci import UNTIDY, ScriptedCi
 from bot.lab.runs.lab import PROFILE, USER, Event, Lab, Runner
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.records import Issue
 from bot.state.feature_tables.attempts import AGENT_RUNS, account_of
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.model import State
@@ -27,6 +28,8 @@ MOST_STARTS = 10
 WORK_SECONDS = 0.3
 IDLE_SECONDS = 1.0
 """While no agent runs, a minute of the story passes in this time."""
+GLANCE_SECONDS = 0.2
+"""Between two looks at GitHub, which take time from the bot."""
 BRIEF_TRIES = 20
 _PAUSED = "fails even on a trivial task"
 _RED_BASE = "base branch"
@@ -53,6 +56,8 @@ class Night:
     _issues: list[str] = field(default_factory=list)
     _starts: list[int] = field(default_factory=list)
     """Of the agent, during each outage of the gateway."""
+    _pulls: dict[str, list[Issue]] = field(default_factory=dict)
+    """By issue, at the last look."""
     _failures: list[str] = field(default_factory=list)
     _ci: ScriptedCi = field(init=False)
     _runner: Runner = field(init=False)
@@ -82,7 +87,7 @@ class Night:
         self._ci.run_jobs()
         await lab.stage.rest()
         async with lab.runner("--slots", str(self.size.slots)) as self._runner:
-            await self._work_until(lambda: lab.pulls().keys() >= {*self._issues[:2]})
+            await self._work_until(lambda: self._pulls.keys() >= {*self._issues[:2]})
             self._write_to_main("calendar.txt", BROKEN)
             await self._take_gateway_down(self.size.outage_minutes[0])
             await self._stop_ci()
@@ -189,7 +194,7 @@ class Night:
         """Let the agents open so many more pull requests, and then keep them busy."""
         wanted = len(self.lab.pulls()) + pulls
         self.lab.scripts.hold_agents(is_held=False)
-        await self._work_until(lambda: len(self.lab.pulls()) >= wanted)
+        await self._work_until(lambda: len(self._pulls) >= wanted)
         self.lab.scripts.hold_agents(is_held=True)
 
     async def _work_until(
@@ -199,6 +204,7 @@ class Night:
 
         def is_met() -> object:
             nonlocal last_work
+            self._pulls = self.lab.pulls()
             self._ci.run_jobs()
             if bookings(self._state):
                 last_work = time.monotonic()
@@ -207,7 +213,7 @@ class Night:
                 self._skip(MINUTE)
             return condition()
 
-        await self.lab.until(is_met, self._runner)
+        await self.lab.until(is_met, self._runner, glance=GLANCE_SECONDS)
 
     def _skip(self, milliseconds: int) -> None:
         stage = self.lab.stage
@@ -239,7 +245,7 @@ class Night:
         return self._is_green(item) or self._has_question(item)
 
     def _is_green(self, item: str) -> bool:
-        heads = [pull.branch.head for pull in self.lab.pulls().get(item, ()) if pull.branch]
+        heads = [pull.branch.head for pull in self._pulls.get(item, ()) if pull.branch]
         return [self._ci.results.get(head) for head in heads] == ["success"]
 
     def _has_question(self, item: str) -> bool:
