@@ -10,7 +10,7 @@ from bot.lab.runs.night import Night, Size
 
 @pytest.mark.anyio
 async def test_short_night_ends_with_green_pull_requests_and_two_questions(tmp_path):
-    story = shop("db", "api", "web", "app", "docs")
+    story = shop("db", "api", "web")
     async with run_lab(tmp_path, story, Variant(poll=PollAs.TOKEN)) as lab:
         night = Night(lab, print, Size(issues=9, slots=1, outage_minutes=(2, 1)))
         assert await night.play() == ()

@@ -6,7 +6,7 @@ everything else is shown as text. Mermaid graphs are drawn here.
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from functools import cache
+from functools import cache, lru_cache
 from typing import Any
 
 from markdown_it import MarkdownIt
@@ -43,6 +43,7 @@ def addresses(text: str, resolve: Resolve) -> list[str]:
     return [str(one.attrs["href"]) for one in inline if one.type == "link_open"]
 
 
+@lru_cache(maxsize=1_000)
 def prose(text: str) -> str:
     """The words of a text, with each link as its address. Code and comments become line breaks."""
     blocks = _reader().parse(text, {"resolve": lambda *_: None})
