@@ -12,6 +12,7 @@ from msgspec import Struct
 if TYPE_CHECKING:
     from bot.api.caller import Caller
 
+SLOW_SECONDS = 60
 Params = TypeVar("Params")
 Result = TypeVar("Result")
 Part = TypeVar("Part")
@@ -50,7 +51,7 @@ class Parts:
 class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
     """``handler`` imports and returns the function that does the work.
 
-    ``local``: it needs no majority of a group. ``slow``: the terminal waits a minute for it.
+    ``local``: it needs no majority of a group. ``slow``: terminal and runner wait a minute for it.
     ``for_runs``: the token of one issue may call it.
     """
 

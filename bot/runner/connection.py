@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Callable
 from contextlib import aclosing
 
-from bot.api.operation import Operation, Params, Result
+from bot.api.operation import SLOW_SECONDS, Operation, Params, Result
 from bot.api.rpc.caller import Address
 from bot.api.rpc.client import Client
 from bot.errors import Outage
@@ -58,8 +58,11 @@ class Connection:
         found = self._find()
         self.url = found.url
         address = Address(found.url, token or found.token)
-        if token:
-            async with aclosing(Client(address, self._deadline)) as client:
+        if token or operation.slow:
+            deadline = self._deadline
+            if operation.slow:
+                deadline = max(deadline, Duration(1000 * SLOW_SECONDS))
+            async with aclosing(Client(address, deadline)) as client:
                 return await client.call(operation, params)
         if address not in self._clients:
             self._clients[address] = Client(address, self._deadline)

@@ -11,7 +11,6 @@ from textwrap import indent
 from typing import Any
 
 import click
-from msgspec.structs import replace
 
 from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
 from bot.cli.agents.run_screen import print_event, screen
@@ -156,17 +155,16 @@ async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Ne
     request = {
         "profile": profile.name,
         "runner": runner,
-        "plan": options.plan,
         "skills": [name for name, _ in profile.skills],
         "limits": {**profile.limits, "slots": slots},
     }
     try:
-        asked = from_plain(runs.Next, request)
+        if options.plan:
+            is_plan = await parts.bot.call(IS_PLAN, from_plain(runs.IsPlan, {"item": options.plan}))
+            request["plan" if is_plan else "issue"] = options.plan
+        return from_plain(runs.Next, request)
     except ValueError as error:
         raise click.UsageError(str(error)) from None
-    if asked.plan and not await parts.bot.call(IS_PLAN, runs.IsPlan(asked.plan)):
-        return replace(asked, plan=None, issue=asked.plan)
-    return asked
 
 
 async def _run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:

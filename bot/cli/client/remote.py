@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from contextlib import aclosing
 from typing import TYPE_CHECKING
 
-from bot.api.operation import Operation, Params, Result
+from bot.api.operation import SLOW_SECONDS, Operation, Params, Result
 from bot.api.rpc.caller import Address
 from bot.api.rpc.local import LocalCaller
 from bot.cli.client import local_bot
@@ -53,7 +53,7 @@ def _refuse_replica(environment: Mapping[str, str]) -> None:
 
 def with_long_deadline(environment: Mapping[str, str]) -> Mapping[str, str]:
     """For requests that may take a minute."""
-    return {"ECOS_REQUEST_DEADLINE": "60", **environment}
+    return {"ECOS_REQUEST_DEADLINE": str(SLOW_SECONDS), **environment}
 
 
 def mask_in_run(params: Params, environment: Mapping[str, str]) -> Params:
@@ -68,6 +68,9 @@ def mask_in_run(params: Params, environment: Mapping[str, str]) -> Params:
 def request(
     environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
 ) -> Result:
+    if operation.slow:
+        environment = with_long_deadline(environment)
+
     async def elsewhere() -> Result:
         async with aclosing(client(environment)) as bot:
             return await bot.call(operation, params)
@@ -92,5 +95,4 @@ def as_operator(
         raise Misconfigured(
             "ECOS_TOKEN is set, and this is for the operator: use a terminal without it"
         )
-    environment = with_long_deadline(environment) if operation.slow else environment
     return request({**environment, "ECOS_URL": ""}, operation, params)

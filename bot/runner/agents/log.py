@@ -8,6 +8,7 @@ from pathlib import Path
 
 from bot.system.files import replace_file
 from bot.system.private_files import make_private, make_private_folder
+from bot.text.hidden import without_escapes
 from bot.text.secrets import Secrets
 
 HALF = 5_000_000
@@ -15,13 +16,12 @@ HALF = 5_000_000
 LONGEST_LINE = 20_000
 TAIL = 6_000
 """Characters from the end that are kept for the next prompt."""
-_ESCAPE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]{0,500}(?:\x07|\x1b\\))")
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
 
 
 def printable(text: str) -> str:
     """Without what a terminal would obey."""
-    return _CONTROL.sub("", _ESCAPE.sub("", text).replace("\r\n", "\n").replace("\r", "\n"))
+    return _CONTROL.sub("", without_escapes(text).replace("\r\n", "\n").replace("\r", "\n"))
 
 
 def _older(path: Path) -> Path:

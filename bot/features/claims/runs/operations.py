@@ -25,7 +25,13 @@ NEXT = Operation(
     "runs.next", types.Next, types.NextResult, lambda bot: _runs(bot).next, AGAIN, RUNNER
 )
 PREVIEW = Operation(
-    "runs.preview", types.Next, types.Preview, lambda bot: _runs(bot).preview, READS, RUNNER
+    "runs.preview",
+    types.Next,
+    types.Preview,
+    lambda bot: _runs(bot).preview,
+    READS,
+    RUNNER,
+    slow=True,
 )
 BEAT = Operation(
     "runs.beat", types.Beat, types.BeatResult, lambda bot: _runs(bot).beat, AGAIN, RUNNER
