@@ -14,6 +14,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.repairs import flaws, repair_of
 from bot.state.feature_tables.runs import is_green
 from bot.vocabulary import HOUR, Language, RepoName
+from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.shift import NUMBER, PULL, WAZAA, Shift
 from tests.replica.harness import seeded_store
@@ -238,6 +239,7 @@ def test_a_pull_request_on_another_is_compared_with_that_one():
     assert list_flaws(shift) == ["base-fixed"]
 
 
+@pytest.mark.long
 def test_busy_pull_requests_do_not_keep_polling_from_the_base():
     shift = PolledShift()
     shift.deliver()
@@ -251,3 +253,11 @@ def test_busy_pull_requests_do_not_keep_polling_from_the_base():
             shift.act(end_build("failure", None, acts.SetStatus))
         shift.wait(MINUTE)
     assert list_flaws(shift) == []
+
+
+def test_the_dashboard_names_the_cause_and_the_run_of_the_base(shift):
+    run = shift.act(end_build("failure")).id
+    shift.do(end_build("failure", NUMBER))
+    html = Visitor(shift).html("/")
+    assert html.count("fails on the base branch") == 1
+    assert f"/{WAZAA}/actions/runs/{run}" in html

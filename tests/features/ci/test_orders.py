@@ -61,7 +61,7 @@ def play_step(harness, chance, expected):
             expected[number] = expected[number] - {name} | ({name} if FAILED[end] else set())
 
 
-SEEDS = [*range(3), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 40))]
+SEEDS = [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 41))]
 
 
 @pytest.mark.parametrize("seed", SEEDS)
