@@ -1,0 +1,77 @@
+"""Lets commands find the user's installation from any folder.
+
+``ecos init`` and ``ecos up`` write its data folder into a file in the user's state folder. No parent of the current
+folder can name one, since somebody else may have written it. Nearly every command imports this, so it imports little.
+"""
+
+import os
+from collections.abc import Mapping
+from pathlib import Path
+
+from bot.config.folder import settings_in
+from bot.config.variables import DATA_DIR
+from bot.errors import Misconfigured
+from bot.system.files import replace_file
+from bot.system.places import state_folder
+from bot.system.private_files import is_own, make_private_folder, others_may_write, write_private
+
+IN_RUN = "ECOS_IN_RUN"
+"""The runner sets this variable for all that it starts: the agent, the set-up and the tests."""
+_COME_FIRST = ("ECOS_DATA_DIR", "ECOS_URL", "ECOS_TOKEN")
+
+
+def default_data_folder(environment: Mapping[str, str]) -> Path:
+    """Return where ``ecos up`` keeps a new installation. Raises Misconfigured if the user has no home folder."""
+    try:
+        return state_folder(environment) / "ecos" / "data"
+    except OSError as error:
+        raise Misconfigured(f"{error}: set it, or name a folder in ECOS_DATA_DIR") from None
+
+
+def remember_installation(environment: Mapping[str, str], data_dir: Path) -> bool:
+    """Make ``data_dir`` the installation that commands find, in place of an earlier one. Returns whether they do."""
+    if IN_RUN in environment:
+        return False
+    try:
+        record = _locate_record(environment)
+        make_private_folder(record.parent)
+        fresh = record.with_name(f"{record.name}.{os.getpid()}.new")
+        write_private(fresh, f"{data_dir.resolve()}\n")
+        replace_file(fresh, record)
+    except (OSError, UnicodeError):
+        return False
+    return find_installation(environment) is not None
+
+
+def find_installation(environment: Mapping[str, str]) -> Path | None:
+    """Return the data folder that was remembered, if it still has its settings. What the runner starts finds none."""
+    if IN_RUN in environment:
+        return None
+    try:
+        record = _locate_record(environment)
+        if not (_is_protected(record.parent) and _is_protected(record)):
+            return None
+        folder = Path(record.read_text("utf-8-sig").strip("\r\n"))
+        is_usable = folder.is_absolute() and is_own(folder) and settings_in(folder).is_file()
+    except (OSError, ValueError):
+        return None
+    return folder if is_usable else None
+
+
+def with_installation(environment: Mapping[str, str]) -> Mapping[str, str]:
+    """Add the remembered installation to ``environment`` as ``ECOS_DATA_DIR``, unless something else comes first.
+
+    Whoever has an ``ECOS_TOKEN`` is not the operator, and gets no data folder.
+    """
+    if any(environment.get(name, "").strip() for name in _COME_FIRST) or os.path.lexists(DATA_DIR):
+        return environment
+    folder = find_installation(environment)
+    return environment if folder is None else {**environment, "ECOS_DATA_DIR": str(folder)}
+
+
+def _locate_record(environment: Mapping[str, str]) -> Path:
+    return state_folder(environment) / "ecos" / "installation"
+
+
+def _is_protected(path: Path) -> bool:
+    return is_own(path) and not others_may_write(path)
