@@ -90,7 +90,8 @@ class Tree:
         config += _format_settings({**remote, f"branch.{self._branch}.remote": "github"})
         self.converts_line_ends = user["core.autocrlf"] != "false"
         self._write("config", config)
-        self._write("objects/info/alternates", f"../../../{clone.name}/objects\n")
+        # A whole path, since some libraries, such as aider's, cannot follow a relative one.
+        self._write("objects/info/alternates", f"{clone.absolute().as_posix()}/objects\n")
         if not (self._own / "HEAD").is_file():
             self._write("HEAD", f"ref: {self._ref}\n")
 
