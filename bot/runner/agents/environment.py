@@ -37,7 +37,7 @@ def is_credential(name: str, value: str) -> bool:
 
 def of_machine(given: Mapping[str, str]) -> dict[str, str]:
     """What every program needs. The PATH has no relative folder, and leads to ``ecos``."""
-    names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *_CERTIFICATES)
+    names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *_CERTIFICATES, "DO_NOT_TRACK")
     kept = {name: given[name] for name in names if name in given}
     proxies = {name: text for name, text in given.items() if name in _PROXIES and "@" not in text}
     folders = [*given.get("PATH", os.defpath).split(os.pathsep), sysconfig.get_path("scripts")]

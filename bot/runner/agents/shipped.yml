@@ -8,8 +8,8 @@ claude:
   silence: 15m # it is silent while one of its commands runs
 
 codex:
-  # The two settings let its commands reach ecos and see ECOS_TOKEN.
-  command: [codex, exec, --json, --sandbox, workspace-write,
+  # The settings let its commands find ecos, which a login shell drops from PATH, reach it, and see ECOS_TOKEN.
+  command: [codex, exec, --json, --sandbox, workspace-write, -c, allow_login_shell=false,
             -c, sandbox_workspace_write.network_access=true,
             -c, shell_environment_policy.ignore_default_excludes=true, "-"]
   output: codex
@@ -18,7 +18,9 @@ codex:
 gemini:
   command: [gemini, --output-format, stream-json, --approval-mode, yolo]
   output: gemini
-  variables: [GEMINI_API_KEY, GOOGLE_API_KEY, GOOGLE_CLOUD_PROJECT, GOOGLE_CLOUD_LOCATION, GOOGLE_GENAI_USE_VERTEXAI]
+  variables: [GEMINI_API_KEY, GOOGLE_API_KEY, GOOGLE_CLOUD_PROJECT, GOOGLE_CLOUD_LOCATION, GOOGLE_GENAI_USE_VERTEXAI,
+              GOOGLE_GEMINI_BASE_URL, GEMINI_MODEL]
+  environment: {GEMINI_CLI_TRUST_WORKSPACE: "true"} # or it refuses to start in a new folder
 
 copilot:
   command: [copilot, --allow-all-tools, --add-dir, "{files}", -p, "Do the task in the file {prompt_file}"]
@@ -28,13 +30,21 @@ cursor:
   output: claude # its last event has the same form
   variables: [CURSOR_API_KEY]
 
+kilo:
+  command: [kilo, acp]
+  acp: true
+  variables: [ANTHROPIC_API_KEY, OPENAI_API_KEY, OPENROUTER_API_KEY, KILO_API_KEY, KILO_CONFIG, KILO_TELEMETRY_LEVEL]
+
 opencode:
   command: [opencode, acp]
   acp: true
+  variables: [ANTHROPIC_API_KEY, OPENAI_API_KEY, OPENROUTER_API_KEY, OPENCODE_API_KEY, OPENCODE_CONFIG]
 
 goose:
   command: [goose, acp]
   acp: true
+  variables: [ANTHROPIC_API_KEY, OPENAI_API_KEY, OPENAI_HOST, OPENROUTER_API_KEY,
+              GOOSE_PROVIDER, GOOSE_MODEL, GOOSE_DISABLE_KEYRING, GOOSE_TELEMETRY_OFF]
 
 qwen:
   command: [qwen, --acp]
@@ -42,7 +52,9 @@ qwen:
   variables: [OPENAI_API_KEY, OPENAI_BASE_URL, OPENAI_MODEL]
 
 aider:
-  command: [aider, --yes-always, --no-pretty, --no-check-update, --message-file, "{prompt_file}"]
+  # With --yes-always alone, it would edit .gitignore, and fetch each address that an issue names.
+  command: [aider, --yes-always, --no-gitignore, --no-detect-urls, --no-pretty, --no-check-update, --read, AGENTS.md,
+            --chat-history-file, "{files}/chat.md", --input-history-file, "{files}/input", --message-file, "{prompt_file}"]
   variables: [AIDER_MODEL, ANTHROPIC_API_KEY, OPENAI_API_BASE, OPENAI_API_KEY]
 
 mini:
