@@ -87,7 +87,7 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
 
 
 def crew_python(text: str = "") -> Path:
-    """As given; else the bot's own if it has CrewAI (``pip install 'ecos[crew]'``); else that of ``make setup``."""
+    """As given; else the bot's own if it has CrewAI (the extra ``crew``); else that of ``make setup``."""
     if text:
         return Path(text).absolute()
     if find_spec("crewai") is not None:

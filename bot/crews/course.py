@@ -15,7 +15,7 @@ from bot.crews.split import course as split
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import CrewFault, Engine
 
-TROUBLE = 300
+TROUBLE = 500
 """Maximum length of an error message, in code points."""
 
 

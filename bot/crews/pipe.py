@@ -12,6 +12,7 @@ from asyncio.subprocess import DEVNULL
 from pathlib import Path
 
 import bot
+from bot.crews.missing import check_crewai, explain_missing_crewai
 from bot.crews.port import Job
 from bot.crews.settings import CrewSettings
 from bot.crews.wire import (
@@ -121,15 +122,24 @@ class Pipe:
         try:
             self._process = await self._spawned()
         except OSError as error:
-            self._die(
-                Absent(f"no interpreter for crews at {self._settings.python}: {error.strerror}")
-            )
+            python = self._settings.python
+            is_missing = isinstance(error, FileNotFoundError)
+            cannot_start = f"no interpreter for crews at {python}: {error.strerror}"
+            self._die(Absent(explain_missing_crewai(python) if is_missing else cannot_start))
         else:
             if not self.gone:  # else it was closed during the start
                 self._write(model_line(self._settings.model))
-                self._die(Gone(await self._listen(self._process)))
+                why = await self._listen(self._process)
+                self._die(await self._explain_end(why))
             await self._process.stop()
         shutil.rmtree(self._folder, ignore_errors=True)
+
+    async def _explain_end(self, why: str) -> Gone:
+        """Return the error for a supervisor that has ended. If it never got ready, CrewAI may be missing."""
+        remedy = None
+        if not self._ready.done():
+            remedy = await asyncio.to_thread(check_crewai, self._settings)
+        return Absent(remedy) if remedy else Gone(why)
 
     async def _spawned(self) -> ChildProcess:
         package = self._folder / "lib/bot"

@@ -287,9 +287,7 @@ def test_without_an_environment_titles_are_compared(homes: Homes, tmp_path: Path
 
     assert finished.engine is Engine.TEMPLATE
     assert finished.fault is CrewFault.ABSENT
-    assert finished.trouble == (
-        f"no interpreter for crews at {tmp_path}/none: No such file or directory"
-    )
+    assert "ECOS_CREW_PYTHON names no interpreter: unset it" in str(finished.trouble)
     assert finished.pairs == alike(PLAN)
 
 

@@ -19,6 +19,7 @@ from bot.cli.terminal import pass_settings
 from bot.config.crews import read_crew_settings
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.variables import texts_of
+from bot.crews.missing import explain_missing_crewai
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import given_token
@@ -64,7 +65,7 @@ async def _work(environment: Mapping[str, str], slots: int) -> None:
         if CREWS in queues:
             settings = read_crew_settings(texts_of(environment), environment)
             if not settings.python.exists():
-                raise Misconfigured("CrewAI is missing: run `make setup`, or set ECOS_CREW_PYTHON")
+                raise Misconfigured(explain_missing_crewai(settings.python))
             pool = CrewPool(replace(settings, at_once=slots, background=False))
             stack.push_async_callback(pool.close)
             performers[CREWS] = crews.performer(pool, settings.model)

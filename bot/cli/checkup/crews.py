@@ -9,6 +9,7 @@ from bot.cli.checkup.finding import Finding, Status, ok, skip, warn
 from bot.cli.checkup.model import asked
 from bot.config.crews import read_crew_settings
 from bot.config.variables import texts_of
+from bot.crews.missing import explain_missing_crewai, write_install_command
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
 from bot.errors import Misconfigured
 from bot.state.feature_tables.spent import spent_today
@@ -21,10 +22,6 @@ TIMEOUT = 30.0
 """Seconds for an interpreter to start and to report what is installed."""
 _ASK = "from importlib.metadata import version; print(version('crewai'))"
 _LOCAL = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
-_INSTEAD = (
-    "so drafts are made without a model; `make setup` or the package's extra `crew` installs CrewAI, and "
-    "ECOS_CREW_PYTHON names another interpreter"
-)
 
 
 def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[Finding]:
@@ -50,8 +47,10 @@ def crews(environment: Mapping[str, str], state: State | None, now: Instant) -> 
 
 def _interpreter(python: Path) -> Finding:
     about = "crews, interpreter"
+    instead = "so drafts are made without a model"
+    remedy = explain_missing_crewai(python)
     if not os.access(python, os.F_OK):  # false, too, in a folder that is closed to this user
-        return warn(about, f"not found at {python}, {_INSTEAD}")
+        return warn(about, f"not found at {python}, {instead}. {remedy}")
     try:
         answer = subprocess.run(  # noqa: S603 the interpreter that the settings name
             [python, "-I", "-c", _ASK],
@@ -62,13 +61,14 @@ def _interpreter(python: Path) -> Finding:
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        return warn(about, f"{python} does not answer ({error}), {_INSTEAD}")
+        return warn(about, f"{python} does not answer ({error}), {instead}: check ECOS_CREW_PYTHON")
     found = answer.stdout.strip()
     if answer.returncode != 0 or not found:
-        return warn(about, f"{python} has no CrewAI, {_INSTEAD}")
+        return warn(about, f"{python} has no CrewAI, {instead}. {remedy}")
     bound = f"from {_spelled(OLDEST)} on and before {_spelled(TOO_NEW)}"
     if not OLDEST <= _version(found) < TOO_NEW:
-        return warn(about, f"{python} has CrewAI {found}, and crews need one {bound}; {_INSTEAD}")
+        wrong_version = f"{python} has CrewAI {found}, and crews need one {bound}"
+        return warn(about, f"{wrong_version}; {instead}: run `{write_install_command(python)}`")
     return ok(about, f"{python} has CrewAI {found}, which is {bound}")
 
 

@@ -30,7 +30,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.cause_history import life_of, took_hold
 from bot.record import action
-from bot.record.draft import PapersChecked, SyncOutcome
+from bot.record.draft import CrewFault, PapersChecked, SyncOutcome
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
@@ -114,7 +114,9 @@ def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
         and (why := why_failed(report.fault)) not in reply.get("text", "")
     ):
         yield f"This draft was made without the model, because {why}."
-    if report.trouble:
+    if report.trouble and report.fault is CrewFault.ABSENT:
+        yield f"{report.trouble}."  # ecos's own words, with a command to copy
+    elif report.trouble:
         yield f"The error: {quoted(report.trouble, len(report.trouble))}"
 
 

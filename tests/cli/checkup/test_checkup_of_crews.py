@@ -42,7 +42,7 @@ def test_where_no_interpreter_is_it_says_how_to_get_one() -> None:
     line = told(ECOS_LLM=MODEL)["interpreter"]
 
     assert line.startswith(
-        "warn not found at /nowhere/python, so drafts are made without a model; `make setup`"
+        "warn not found at /nowhere/python, so drafts are made without a model. CrewAI is missing"
     )
     assert "ECOS_CREW_PYTHON" in line
 

@@ -391,7 +391,7 @@ def test_a_wrong_pair_is_shown_as_found_by_the_crew_and_no_word_of_a_model() -> 
 
 
 WHY = {
-    CrewFault.ABSENT: "no agents are set up",
+    CrewFault.ABSENT: "CrewAI is not installed. `ecos doctor` names the command that adds it",
     CrewFault.LATE: "the agents took too long",
     CrewFault.BROKEN: "the agents stopped before they had finished",
     CrewFault.UNPAID: "the budget for models is used up",

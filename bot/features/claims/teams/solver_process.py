@@ -7,6 +7,7 @@ from asyncio.subprocess import PIPE
 from collections.abc import Callable
 from pathlib import Path
 
+from bot.crews.missing import explain_missing_crewai, write_install_command
 from bot.crews.settings import CrewSettings
 from bot.errors import Outage
 from bot.system.child_process import ChildProcess
@@ -42,7 +43,7 @@ class SolverProcess:
             raise Outage(f"scipy took more than {self._deadline:g} s") from None
         except OSError as error:
             raise Outage(
-                f"no interpreter for crews at {python} ({error.strerror}): run make setup, or set ECOS_CREW_PYTHON"
+                f"no interpreter for crews at {python} ({error.strerror}). {explain_missing_crewai(python)}"
             ) from None
 
     async def close(self) -> None:
@@ -58,7 +59,8 @@ class SolverProcess:
             answer = await process.stdout.readuntil()
         except (asyncio.IncompleteReadError, asyncio.LimitOverrunError):
             why = await self._stop() or "it ended without an answer"
-            advice = "; install the extra ecos[crew] there" if "No module" in why else ""
+            install = write_install_command(self._settings.python)
+            advice = f"; run `{install}`" if "No module" in why else ""
             raise Outage(f"the solver failed in {self._settings.python}: {why}{advice}") from None
         except asyncio.CancelledError:
             await self._stop()

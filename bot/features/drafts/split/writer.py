@@ -62,8 +62,6 @@ def made(brief: Brief, finished: Finished, verified: Verified | None, audience: 
         if not brief.theory and all(one.flaw is Flaw.DUPLICATE for one in verified.problems):
             return replace(found, engine=Engine.CREW)
         fault = CrewFault.TOO_LONG if read and not verified.problems else CrewFault.UNANSWERED
-    if fault is CrewFault.ABSENT and not brief.theory:
-        fault = None
     why = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
     return replace(writer.of_lines(say.by_lines(why=why or "")), fault=fault)
 

@@ -1,0 +1,92 @@
+"""Says whether CrewAI is missing, and which command adds it to this kind of installation."""
+
+import json
+import subprocess
+import sys
+from contextlib import suppress
+from importlib.metadata import PackageNotFoundError, distribution
+from pathlib import Path
+from urllib.parse import urlsplit
+from urllib.request import url2pathname  # noqa: TID251 it only converts a path
+
+from bot.crews.settings import EXTRACTIVE, CrewSettings
+from bot.system.places import interpreter_in
+from bot.system.terminal import WINDOWS, join
+
+LIBRARIES = ("crewai>=1.15.30,<1.16", "scipy>=1.15,<2")
+"""The extra ``crew`` of ``pyproject.toml``. No command may name ``ecos[crew]`` alone: an index has another ecos."""
+TIMEOUT = 30
+"""Seconds for an interpreter to start."""
+_FIND = "import importlib.util, sys; sys.exit(importlib.util.find_spec('crewai') is None)"
+
+
+def check_crewai(settings: CrewSettings | None) -> str | None:
+    """Return a line with the remedy if a model is set and CrewAI is missing. It does not import CrewAI."""
+    if settings is None or settings.model.name == EXTRACTIVE:
+        return None
+    try:
+        subprocess.run(  # noqa: S603 the interpreter that the settings name
+            [settings.python, "-I", "-c", _FIND],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=TIMEOUT,
+            check=True,
+        )
+    except subprocess.TimeoutExpired:
+        return None  # a busy machine: the first crew will tell
+    except (OSError, subprocess.CalledProcessError):
+        return explain_missing_crewai(settings.python)
+    return None
+
+
+def explain_missing_crewai(python: Path) -> str:
+    """Say in one line how to get CrewAI. ``python`` is the interpreter in which crews were to run."""
+    own = Path(sys.executable)
+    if python in (own, interpreter_in(Path(f"{sys.prefix}-crew"))):
+        return (
+            f"CrewAI is missing: stop ecos, run `{write_install_command(own)}`, and start it again"
+        )
+    with suppress(OSError):
+        if python.is_file():
+            return f"CrewAI is missing in ECOS_CREW_PYTHON: run `{write_install_command(python)}`"
+    return (
+        "CrewAI is missing, and ECOS_CREW_PYTHON names no interpreter: unset it, stop ecos, "
+        f"run `{write_install_command(own)}`, and start it again"
+    )
+
+
+def write_install_command(python: Path) -> str:
+    """Write the command that adds CrewAI to the environment of ``python``, for the tool that made it."""
+    folder = python.parent.parent
+    if (folder / "pipx_metadata.json").exists():
+        return join(("pipx", "inject", folder.name, *LIBRARIES))
+    is_own_tool = folder == Path(sys.prefix) and (folder / "uv-receipt.toml").exists()
+    if is_own_tool and (source := _find_source()):
+        version = f"{sys.version_info.major}.{sys.version_info.minor}"
+        return join(("uv", "tool", "install", "--python", version, f"ecos[crew] @ {source}"))
+    if _is_made_by_uv(folder):  # it has no pip
+        return join(("uv", "pip", "install", "--python", str(python), *LIBRARIES))
+    command = join((str(python), "-m", "pip", "install", *LIBRARIES))
+    return f"& {command}" if WINDOWS and command.startswith("'") else command
+
+
+def _is_made_by_uv(folder: Path) -> bool:
+    try:
+        lines = (folder / "pyvenv.cfg").read_text("utf-8", "replace").splitlines()
+    except OSError:
+        return False
+    return any(line.partition("=")[0].strip() == "uv" for line in lines)
+
+
+def _find_source() -> str | None:
+    """Return the address that ecos was installed from, unless that was a file or folder which is gone."""
+    try:
+        origin = json.loads(distribution("ecos").read_text("direct_url.json") or "")
+        url: str = origin["url"]
+        if git := origin.get("vcs_info"):
+            return f"git+{url}@{git['commit_id']}"
+        parts = urlsplit(url)
+        is_gone = parts.scheme == "file" and not Path(url2pathname(parts.path)).exists()
+    except (PackageNotFoundError, OSError, ValueError, KeyError):
+        return None
+    return None if is_gone else url
