@@ -33,7 +33,6 @@ from bot.cluster.untrusted.status import DropMeters
 from bot.cluster.untrusted.times import Times
 from bot.config.folder import own_writes_in, replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
-from bot.config.salts import salt
 from bot.config.settings import Settings
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
@@ -65,6 +64,7 @@ from bot.github.user_token import AsUser
 from bot.log.history import Snapshot
 from bot.log.ledger import Ledger
 from bot.log.port import Agreement, Log, Role
+from bot.log.salts import salt
 from bot.log.schema import damage
 from bot.log.solo import Solo
 from bot.messaging.access import Access

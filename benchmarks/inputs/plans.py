@@ -10,9 +10,9 @@ from pathlib import Path
 from random import Random
 
 from benchmarks.inputs.sandbox import SPEAKER, Town
-from bot.config.salts import salt
 from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
+from bot.log.salts import salt
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved

@@ -16,9 +16,9 @@ import uvloop
 from benchmarks.servers.run import until_told
 from benchmarks.servers.unpaced_bot import UNPACED
 from bot.app import Bot
-from bot.config.salts import salt
 from bot.config.settings import read_settings
 from bot.feature_list import register_features
+from bot.log.salts import salt
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import ItemChange, ItemWritten, Source

@@ -17,8 +17,8 @@ import uvloop
 
 from benchmarks.servers.run import until_told
 from bot.app import Bot
-from bot.config.salts import salt
 from bot.config.settings import read_settings
+from bot.log.salts import salt
 from bot.record import codec
 from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received

@@ -13,9 +13,9 @@ from starlette.types import ASGIApp
 
 from benchmarks.servers.run import serve
 from bot.api.routes import Router
-from bot.config.salts import salt
 from bot.feature_list import register_features
 from bot.log.ledger import Ledger
+from bot.log.salts import salt
 from bot.log.solo import Solo
 from bot.replica import ONCE_KINDS
 from bot.vocabulary import Instant, ReplicaId

@@ -1,4 +1,4 @@
-"""Gives commands the environment, the settings file of the data folder, ``--json``, and the answer to a question."""
+"""Gives commands the environment, the data folder and its settings file, ``--json``, and the answer to a question."""
 
 import sys
 from collections.abc import Callable, Mapping
@@ -9,7 +9,9 @@ import click
 
 from bot.cli.client.running_demo import beside_demo
 from bot.config.given import as_given
-from bot.config.saved import with_saved
+from bot.config.installation import with_installation
+from bot.config.saved import read_saved, with_saved
+from bot.config.variables import data_dir, texts_of
 from bot.errors import UserMistake
 
 if TYPE_CHECKING:
@@ -18,6 +20,10 @@ if TYPE_CHECKING:
 Given = ParamSpec("Given")
 Result = TypeVar("Result")
 Decorated = TypeVar("Decorated", bound=Callable[..., object])
+
+OWN_FOLDER = frozenset(("up", "demo", "sandbox", "check", "mcp", "executor", "group init"))
+"""They do not get the user's installation. Nor do ``scan``, ``init``, ``setup`` and ``orchestrate``."""
+_OF_ONE_BOT = ("ECOS_APP_ID", "ECOS_ECOSYSTEM", "ECOS_GITHUB_API_URL")
 
 
 class Terminal:
@@ -34,6 +40,25 @@ class Terminal:
         if self._redaction is not None:
             self._redaction.add_settings(self._settings)
         return self._settings
+
+    def choose_data_folder(self, command: str) -> Mapping[str, str]:
+        """Have ``command`` use the user's installation, if nothing comes first.
+
+        A running demo does. Then this returns the variable that names its folder, whose settings are not read.
+        """
+        with_demo = beside_demo(self.environment, command)
+        if with_demo is not self.environment:
+            return {"ECOS_DATA_DIR": with_demo["ECOS_DATA_DIR"]}
+        self.use_installation(command)
+        return {}
+
+    def use_installation(self, command: str) -> None:
+        """Add the user's installation to the environment, unless ``command`` is to make a folder of its own."""
+        if command in OWN_FOLDER:
+            return
+        found = with_installation(self.environment)
+        if command != "serve" or not _describes_other_bot(found):
+            self.environment = as_given(found)
 
     @property
     def redaction(self) -> "Redaction":
@@ -90,6 +115,13 @@ def confirm(question: str, done: str) -> None:
         raise UserMistake(f"Nothing was {done}.")
 
 
+def _describes_other_bot(environment: Mapping[str, str]) -> bool:
+    """Whether the variables name another App, policy or GitHub than the settings file of the data folder does."""
+    saved = texts_of(read_saved(data_dir(environment)))
+    given = {name: environment.get(name, "").strip().rstrip("/") for name in _OF_ONE_BOT}
+    return any(text not in ("", saved[name]) for name, text in given.items())
+
+
 def _passing(
     first: Callable[[Terminal], Mapping[str, str]],
     command: Callable[Concatenate[Mapping[str, str], Given], Result],
@@ -97,7 +129,8 @@ def _passing(
     @wraps(command)
     def run(*given: Given.args, **named: Given.kwargs) -> Result:
         context = click.get_current_context()
-        environment = beside_demo(first(context.obj), context.command_path.partition(" ")[2])
-        return command(environment, *given, **named)
+        demo = context.obj.choose_data_folder(context.command_path.partition(" ")[2])
+        environment = first(context.obj)
+        return command({**environment, **demo} if demo else environment, *given, **named)
 
     return run

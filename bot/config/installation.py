@@ -30,7 +30,7 @@ def default_data_folder(environment: Mapping[str, str]) -> Path:
 
 def remember_installation(environment: Mapping[str, str], data_dir: Path) -> bool:
     """Make ``data_dir`` the installation that commands find, in place of an earlier one. Returns whether they do."""
-    if IN_RUN in environment:
+    if is_in_run(environment):
         return False
     try:
         record = _locate_record(environment)
@@ -45,7 +45,7 @@ def remember_installation(environment: Mapping[str, str], data_dir: Path) -> boo
 
 def find_installation(environment: Mapping[str, str]) -> Path | None:
     """Return the data folder that was remembered, if it still has its settings. What the runner starts finds none."""
-    if IN_RUN in environment:
+    if is_in_run(environment):
         return None
     try:
         record = _locate_record(environment)
@@ -67,6 +67,17 @@ def with_installation(environment: Mapping[str, str]) -> Mapping[str, str]:
         return environment
     folder = find_installation(environment)
     return environment if folder is None else {**environment, "ECOS_DATA_DIR": str(folder)}
+
+
+def is_in_run(environment: Mapping[str, str]) -> bool:
+    """Whether the runner started this process. Tox and MCP clients drop variables, so a workspace counts too."""
+    if IN_RUN in environment:
+        return True
+    try:
+        parents = Path.cwd().parents
+        return any(path.name == "work" and path.with_name("runners").is_dir() for path in parents)
+    except OSError:
+        return True  # The current folder is gone, and may have been a workspace.
 
 
 def _locate_record(environment: Mapping[str, str]) -> Path:

@@ -29,7 +29,7 @@ from bot.operations import TOOLS
 def mcp_command(environment: Mapping[str, str]) -> None:
     """Offer the tools of agents to an MCP client over stdio.
 
-    It needs an agent's token in ECOS_TOKEN, and the bot's address in ECOS_URL or its folder in ECOS_DATA_DIR.
+    It needs an agent's token in ECOS_TOKEN. ECOS_URL or ECOS_DATA_DIR names another bot than your installation's.
     """
     if not read_remote(texts_of(environment)).token:  # else the terminal's own would be used
         raise Misconfigured(

@@ -62,6 +62,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
 
     If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
     """
+    terminal.use_installation("doctor")
     environment, fault = terminal.environment, None
     try:
         environment = terminal.settings()

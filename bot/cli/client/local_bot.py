@@ -7,6 +7,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 from bot.cli.index import FIRST_STEPS
 from bot.config.folder import address_in, ledger_to_read, local_group_in, settings_in, token_in
+from bot.config.installation import find_installation
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 
@@ -15,27 +16,30 @@ _ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may li
 
 def address(environment: Mapping[str, str]) -> str:
     """Where the bot of the data folder listens. Raises Outage if it does not run."""
-    folder = data_dir(environment)
-    parts = urlsplit(_read(address_in(folder), folder).strip())
+    parts = urlsplit(_read(address_in(data_dir(environment)), environment).strip())
     host = _ANY.get(parts.hostname or "")
     return urlunsplit(parts._replace(netloc=f"{host}:{parts.port}")) if host else parts.geturl()
 
 
 def token(environment: Mapping[str, str]) -> str:
     """The terminal's token for the bot of the data folder. Raises Outage if it never ran."""
-    folder = data_dir(environment)
-    return _read(token_in(folder), folder).strip()
+    return _read(token_in(data_dir(environment)), environment).strip()
 
 
-def _advice(folder: Path) -> str:
+def _advice(environment: Mapping[str, str]) -> str:
     from bot.cli.client.ledger import is_scanned, pbft_member  # noqa: PLC0415 only this error needs the ledger
     from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
 
+    folder, installation = data_dir(environment), find_installation(environment)
+    if installation == folder.resolve():
+        return "start it with `ecos up`, or with `ecos serve`"
     if local_group_in(folder).exists():
         return "start it with `ecos orchestrate`"
     if name := pbft_member({"ECOS_DATA_DIR": str(folder)}):
         command = "executor" if name == EXECUTOR_NAME else "serve"
         return f"start it with `ecos {command} --group {name}.yml`"
+    if installation and not (settings_in(folder).exists() or token_in(folder).exists()):
+        return f"your installation is in {installation}: set ECOS_DATA_DIR to that"
     if ledger_to_read(folder).exists():
         with suppress(Misconfigured):
             if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not settings_in(folder).exists():
@@ -46,11 +50,13 @@ def _advice(folder: Path) -> str:
     )
 
 
-def _read(path: Path, folder: Path) -> str:
+def _read(path: Path, environment: Mapping[str, str]) -> str:
     try:
         return path.read_text("ascii")
     except FileNotFoundError:
-        raise Outage(f"no bot runs in {folder} (ECOS_DATA_DIR): {_advice(folder)}") from None
+        raise Outage(
+            f"no bot runs in {path.parent} (ECOS_DATA_DIR): {_advice(environment)}"
+        ) from None
     except PermissionError as error:
         raise Outage(
             f"{path}: {error.strerror}: only the bot's own user may speak to it; run this as that user"

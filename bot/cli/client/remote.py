@@ -13,6 +13,7 @@ from bot.api.rpc.caller import Address
 from bot.api.rpc.local import LocalCaller
 from bot.cli.client import local_bot
 from bot.cli.client.worktree import worktree_name
+from bot.config.installation import with_installation
 from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import EcosError, Misconfigured, UserMistake
@@ -28,9 +29,10 @@ def address(environment: Mapping[str, str]) -> Address:
         raise Misconfigured(
             "ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one"
         )
-    url = given.url or local_bot.address(environment)
     if not given.token:
-        return Address(url, local_bot.token(environment))
+        return Address(local_bot.address(environment), local_bot.token(environment))
+    # With a token, the user's installation gives its address and nothing else.
+    url = given.url or local_bot.address(with_installation({**environment, "ECOS_TOKEN": ""}))
     return Address(url, given.token, worktree_name())
 
 

@@ -23,6 +23,7 @@ from bot.cli.scan.session import Session
 from bot.cli.scan.targets import Target, target_of
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import settings_in
+from bot.config.installation import remember_installation
 from bot.config.policy import losses, pattern_of, read_policy, topic_of
 from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN
@@ -123,6 +124,7 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
     answers = replace(answers, adopted=bool(adopt))
     warnings = _losses(file, answers)
     files.write(file, answers, reader.settings)
+    remember_installation(terminal.environment, reader.settings.data_dir)
     paths = {"file": file, "settings_file": settings_in(reader.settings.data_dir)}
     result = (
         _result(answers, session, plans, writes)

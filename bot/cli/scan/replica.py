@@ -16,13 +16,13 @@ from bot.config.folder import (
     settings_in,
 )
 from bot.config.programs import refuse_tracked
-from bot.config.salts import salt
 from bot.config.saved import read_saved
 from bot.errors import Misconfigured
 from bot.github.limits import Limits as Allowance
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
 from bot.log.ledger import Ledger
+from bot.log.salts import salt
 from bot.log.solo import Solo
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies

@@ -10,12 +10,12 @@ from itertools import permutations
 from bot.cli.scan.github import ReadOnly
 from bot.cli.scan.repositories import Found, Repositories
 from bot.config.repository_file import config_file
-from bot.config.salts import salt
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.github.contents import contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
 from bot.github.reader import InstallationRead, NotOffered
+from bot.log.salts import salt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.recovery import recorded_at

@@ -5,6 +5,7 @@ import re
 import sysconfig
 from collections.abc import Iterable, Mapping
 
+from bot.config.installation import IN_RUN
 from bot.errors import Misconfigured
 from bot.system.places import SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.secrets import Secrets, read_secrets
@@ -17,6 +18,7 @@ _NAME = re.compile(
 )
 _TOKEN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
 FIXED = {
+    IN_RUN: "1",
     "TERM": "dumb",
     "NO_COLOR": "1",
     "PYTHONUNBUFFERED": "1",  # output is the sign of life

@@ -13,6 +13,7 @@ import jsonschema_rs
 import pytest
 import yaml
 
+from bot.config.installation import find_installation
 from bot.config.policy import read_policy
 from bot.config.saved import with_saved
 from bot.config.settings import read_settings
@@ -257,3 +258,18 @@ def test_organization_with_private_repositories_is_shown_the_pattern(run: Shell,
 
     FILE.write_text(FILE.read_text("utf-8").replace("# trust:", "trust:"), "utf-8")
     assert "octo/api and octo/web" not in run("doctor").out
+
+
+def test_init_is_remembered_and_a_scan_keeps_apart_from_it(
+    run: Shell, hub: Hub, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    user = {"XDG_STATE_HOME": str(tmp_path / "state")}
+    installation = Path(".ecos").resolve()
+    run.json(*OCTO, **user)
+    Path("other").mkdir()
+    monkeypatch.chdir("other")
+
+    assert run("scan", "octo/lib", **user).code == 0
+
+    assert Path(".ecos/ledger.sqlite").exists()
+    assert find_installation(user) == installation

@@ -1,12 +1,12 @@
 import subprocess
 import sys
 
-from bot.config.salts import salt
+from bot.log.salts import salt
 from bot.record.text import LEAD_BYTES, SALT_BYTES
 
 FORKS = """
 import os
-from bot.config.salts import salt
+from bot.log.salts import salt
 salt()
 child = os.fork()
 os.write(1, salt().hex().encode() + b" ")

@@ -1,0 +1,119 @@
+"""Commands find the user's installation from any folder, and what the runner starts does not."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from bot.cli.client import remote
+from bot.cli.client.running_demo import Demo, announced
+from bot.cli.main import main
+from bot.cli.terminal import Terminal
+from bot.config.installation import find_installation, remember_installation, with_installation
+from bot.errors import Outage
+from bot.runner.agents.launch import Job
+from bot.runner.agents.profiles import Profile
+from bot.runner.folder import Folder
+from bot.system.private_files import write_private
+
+
+@pytest.fixture
+def user(tmp_path, folder, monkeypatch):
+    """The variables of a user whose installation is ``folder``, and who is somewhere else."""
+    variables = {"HOME": str(tmp_path / "home")}
+    write_private(folder / "ecos.env", "ECOS_POLL=yes\n")
+    assert remember_installation(variables, folder)
+    (tmp_path / "elsewhere").mkdir()
+    monkeypatch.chdir(tmp_path / "elsewhere")
+    return variables
+
+
+def choose(variables, command="status"):
+    terminal = Terminal(variables)
+    demo = terminal.choose_data_folder(command)
+    return {**terminal.settings(), **demo}.get("ECOS_DATA_DIR")
+
+
+def test_a_command_reads_the_installation(user, capfd):
+    assert main(["status", "WAZAA#29", "--json"], user) == 0
+    assert "gerivdb/WAZAA#29" in capfd.readouterr().out
+
+
+def test_variables_and_a_folder_here_come_first(user, folder):
+    assert choose(user) == str(folder)
+    assert choose(user | {"ECOS_DATA_DIR": "other"}) == "other"
+    assert choose(user | {"ECOS_URL": "http://127.0.0.1:1"}) is None
+    Path(".ecos").mkdir()
+    assert choose(user) is None
+    with pytest.raises(Outage, match=f"your installation is in {folder}"):
+        remote.address(user)
+
+
+def test_a_running_demo_comes_first_but_not_for_the_runner(user, folder, tmp_path):
+    with announced(user, Demo(str(tmp_path), "http://127.0.0.1:1", "story")) as ready:
+        ready()
+        assert (choose(user), choose(user, "run")) == (str(tmp_path), str(folder))
+
+
+def test_a_parent_folder_names_nothing(user, folder, tmp_path):
+    (tmp_path / ".ecos").mkdir()
+    write_private(tmp_path / ".ecos/ecos.env", "ECOS_POLL=yes\n")
+
+    assert choose(user) == str(folder)
+    assert choose({"HOME": str(tmp_path / "other")}) is None
+
+
+def test_serve_goes_on_with_it_unless_the_variables_describe_another_bot(user, folder):
+    assert choose(user | {"ECOS_GITHUB_API_URL": "https://api.github.com/"}, "serve") == str(folder)
+    for name in ("ECOS_APP_ID", "ECOS_ECOSYSTEM", "ECOS_GITHUB_API_URL"):
+        assert choose(user | {name: "1"}, "serve") is None
+
+
+@pytest.mark.parametrize("command", ["demo", "sandbox", "mcp", "group init"])
+def test_some_commands_never_get_it(user, command):
+    assert choose(user, command) is None
+
+
+def test_a_token_gets_the_address_and_nothing_else(user, folder):
+    agent = user | {"ECOS_TOKEN": "ecos_" + "a" * 43}
+    (folder / "address").write_text("http://127.0.0.1:1\n")
+
+    found = remote.address(agent)
+
+    assert (found.url, found.token) == ("http://127.0.0.1:1", agent["ECOS_TOKEN"])
+    assert choose(agent) is None
+
+
+@pytest.mark.parametrize("is_agent", [True, False])
+def test_what_the_runner_starts_neither_finds_nor_replaces_it(user, folder, tmp_path, is_agent):
+    job = Job(Profile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
+    variables = job.variables_for(agent=is_agent)
+
+    assert variables["HOME"] == user["HOME"]
+    assert "ECOS_DATA_DIR" not in with_installation(variables)
+    assert not remember_installation(variables, tmp_path)
+    assert find_installation(user) == folder
+
+
+def test_nor_does_a_program_in_a_workspace_that_lost_its_variables(user, tmp_path, monkeypatch):
+    runner = Folder(tmp_path / "runner")
+    with runner.named("any"):
+        (workspace := runner.work / "7/12").mkdir(parents=True)
+    monkeypatch.chdir(workspace)
+
+    assert find_installation(user) is None
+
+
+def test_a_record_counts_only_if_it_is_private_and_its_folder_is_there(user, folder):
+    record = Path(user["HOME"], ".local/state/ecos/installation")
+    record.chmod(0o666)
+    assert find_installation(user) is None
+
+    assert remember_installation(user, folder)
+    (folder / "ecos.env").unlink()
+    assert find_installation(user) is None
+
+
+def test_no_test_sees_the_real_state_folder():
+    assert not Path(os.environ["XDG_STATE_HOME"]).is_relative_to(Path.home() / ".local")
+    assert find_installation(os.environ) is None
