@@ -1,15 +1,14 @@
 """Signals of the awareness rules, and drafts that wait for approval, as data for ``signals.html``."""
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.dashboard.page import Data, Viewer, iso
+from bot.features.awareness.needs import Entry, describe, find_proposals
 from bot.features.awareness.ranking import sentence, silencing
 from bot.features.awareness.signal import Signal
-from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN
 from bot.text.markdown.strip import without_markup
-from bot.vocabulary import IssueId
+from bot.vocabulary import DraftId, IssueId
 
 NAMED = 5
 """Items of the evidence that a row names."""
@@ -30,19 +29,37 @@ def signal_row(signal: Signal, viewer: Viewer, more: int = 0) -> Data:
     }
 
 
-def drafts(master: IssueId, viewer: Viewer) -> Iterator[Data]:
-    """Those that are proposed in the thread, and cite nothing that is hidden."""
-    audience = viewer.audience
-    here = [pair for pair in OPEN.of(audience.state).items() if pair[1].item == master]
-    for name, draft in sorted(here, key=lambda pair: (pair[1].at, pair[0])):
-        text = audience.words(draft.body) if draft.comment and draft.body else None
-        readable = all(audience.readable(one.item) for one in draft.cites)
-        if text and readable and not is_outdated(draft, audience.state, audience.words):
-            yield {
-                "draft": name,
-                "item": viewer.item(master),
-                "purpose": draft.purpose.value,
-                "since": iso(draft.shown_at),
-                "text": without_markup(text),
-                "url": f"{viewer.item(master)['url']}#issuecomment-{draft.comment}",
-            }
+def entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> Data:
+    """Build the row of an entry that has an item, with the fields of :func:`signal_row`."""
+    if entry.signal:
+        return signal_row(entry.signal, viewer, more)
+    assert entry.item is not None
+    untitled = replace(viewer.audience, words=lambda _: None)
+    return {
+        "rule": entry.rule.value,
+        "item": viewer.item(entry.item),
+        "text": describe(entry, untitled, more),
+        "words": describe(entry, untitled, more, untitled.state.policy.language),
+        "since": iso(entry.since),
+        "evidence": {"named": [], "more": 0},
+        "silence": None,
+    }
+
+
+def drafts(master: IssueId, viewer: Viewer) -> list[Data]:
+    """Build the rows of the drafts that are proposed in the thread."""
+    return [draft_row(name, viewer) for name, _ in find_proposals(viewer.audience, {master})]
+
+
+def draft_row(name: DraftId, viewer: Viewer) -> Data:
+    draft = OPEN.of(viewer.audience.state)[name]
+    text = viewer.audience.words(draft.body) if draft.body else None
+    item = viewer.item(draft.item)
+    return {
+        "draft": name,
+        "item": item,
+        "purpose": draft.purpose.value,
+        "since": iso(draft.shown_at),
+        "text": without_markup(text or ""),
+        "url": f"{item['url']}#issuecomment-{draft.comment}",
+    }

@@ -8,8 +8,9 @@ from bot.cli.client.ledger import opened
 from bot.cli.output.formatting import read_since, show, show_result, wants_json
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.awareness.ranking import brief, sentence, signals, silenced, silencing
-from bot.features.awareness.signal import FIGURES, Line
+from bot.features.awareness.needs import Entry, describe, find_needs, list_advice, shorten
+from bot.features.awareness.ranking import signals, silenced, silencing
+from bot.features.awareness.signal import FIGURES
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day, minute
 from bot.state.views import ref_of
@@ -38,14 +39,16 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         start = Instant(0) if since is None else read_since(since, now)
         if now and wall_clock() - now > DAY:
             show(f"As of {minute(now)}, when the log ends.", err=True)
-        found = [one for one in signals(audience) if one.since >= start]
-        lines = [*map(Line, found)] if everything else brief(found)
+        found = signals(audience)
+        entries = find_needs(found, audience) + list_advice(found)
+        entries = [entry for entry in entries if (entry.since or 0) >= start]
+        lines = [(entry, 0) for entry in entries] if everything else shorten(entries)
         quiet = len(silenced(audience))
         if wants_json():
-            data = [_data(one, audience) for one in lines]
-            show_result({"as_of": now, "signals": len(found), "silences": quiet, "lines": data})
+            data = [_build_data(entry, more, audience) for entry, more in lines]
+            show_result({"as_of": now, "signals": len(entries), "silences": quiet, "lines": data})
         elif lines:
-            rows = [_row(one, audience) for one in lines]
+            rows = [_build_row(entry, more, audience) for entry, more in lines]
             piped = "\n".join(f"{rule:13}  since {since}  {text}" for rule, since, text in rows)
             show_table(("rule", "since", "what"), rows, piped)
         else:
@@ -54,20 +57,20 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
             show(f"Silences in force: {quiet}. `ecos silenced` lists them.", err=True)
 
 
-def _row(line: Line, audience: Audience) -> tuple[str, str, str]:
-    signal = line.signal
-    return signal.rule, day(signal.since), sentence(signal, audience, line.more)
+def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
+    since = day(entry.since) if entry.since else "unknown   "
+    return entry.rule, since, describe(entry, audience, more)
 
 
-def _data(line: Line, audience: Audience) -> dict[str, object]:
-    signal = line.signal
+def _build_data(entry: Entry, more: int, audience: Audience) -> dict[str, object]:
+    state, signal = audience.state, entry.signal
     return {
-        "rule": signal.rule,
-        "item": ref_of(audience.state, signal.item),
-        "since": signal.since,
-        "evidence": [ref_of(audience.state, one) for one in signal.evidence],
-        "figures": dict(zip(FIGURES[signal.rule], signal.figures, strict=True)),
-        "text": sentence(signal, audience),
-        "more": line.more,
-        "silence": silencing(signal, audience),
+        "rule": entry.rule,
+        "item": ref_of(state, entry.item) if entry.item else None,
+        "since": entry.since,
+        "evidence": [ref_of(state, item) for item in signal.evidence] if signal else [],
+        "figures": dict(zip(FIGURES[signal.rule], signal.figures, strict=True)) if signal else {},
+        "text": describe(entry, audience),
+        "more": more,
+        "silence": silencing(signal, audience) if signal else None,
     }

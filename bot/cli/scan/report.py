@@ -3,7 +3,8 @@
 from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
-from bot.features.awareness.ranking import brief, sentence, signals
+from bot.features.awareness.needs import describe, find_needs, list_advice, shorten
+from bot.features.awareness.ranking import signals
 from bot.features.claims.texts import why
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.audience import Audience
@@ -44,7 +45,6 @@ class Report:
         work = self._audience.work
         backlog = sort_out((one for one in open_items(work) if one.repo in repos), work)
         ready, blocked = backlog.ready, sorted(backlog.having(Status.BLOCKED), key=self._newest)
-        found = [one for one in signals(self._audience) if one.item.repo in repos]
         statements = (one for at, one in state.statements.items() if at.item.repo in repos)
         return {
             "repositories": sorted(str(state.repositories[one].snapshot.name) for one in repos),
@@ -59,11 +59,7 @@ class Report:
                 "parked": len(parked(state)),
             },
             "plans": self.plans(),
-            "attention": [
-                self._item(one.signal.item)
-                | {"rule": one.signal.rule, "text": sentence(one.signal, self._audience, one.more)}
-                for one in brief(found)
-            ],
+            "attention": self._list_attention(),
             "blocked": [*map(self._waiting, blocked[:LISTED])],
             "ready": [*map(self._ranked, ready[:LISTED])],
         }
@@ -95,6 +91,18 @@ class Report:
         }
         activity = assess_activity(item, self._audience.work)
         return self._plan(item, activity) | {"work": work, "indirect": shown.indirect}
+
+    def _list_attention(self) -> list[Data]:
+        """List the lines of ``ecos brief`` about these repositories. A paused profile holds up all of them."""
+        audience = self._audience
+        found = signals(audience)
+        entries = find_needs(found, audience) + list_advice(found)
+        here = [entry for entry in entries if not entry.item or entry.item.repo in self._repos]
+        return [
+            (self._item(entry.item) if entry.item else {"item": None, "url": None})
+            | {"rule": entry.rule, "text": describe(entry, audience, more)}
+            for entry, more in shorten(here)
+        ]
 
     def _links(self) -> list[Link]:
         return sorted(

@@ -169,7 +169,8 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
     yield _heading("Needs a person", "" if data["attention"] else "nothing")
     for one in data["attention"]:
         yield Text(f"  {_safe(one['text'])}")
-        yield _address(one, "")
+        if one["url"] and one["url"] not in one["text"]:
+            yield _address(one, "")
     if blocked := data["blocked"][:BLOCKED]:
         yield _heading("Blocked issues", f"{len(blocked)} of {counts['blocked']:,}")
     for one in blocked:

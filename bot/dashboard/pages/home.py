@@ -1,7 +1,7 @@
 """The first page: what needs a person, which agents run, and the plans, by recent progress."""
 
-import heapq
-from collections.abc import Iterable, Sequence
+from collections import defaultdict
+from collections.abc import Sequence
 from enum import StrEnum
 from functools import partial
 
@@ -12,30 +12,36 @@ from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
 from bot.dashboard.pages.agents import claim_row
 from bot.dashboard.pages.runs import paused, run_rows, running
 from bot.dashboard.plan import Plan
-from bot.dashboard.signals import drafts, signal_row
+from bot.dashboard.signals import draft_row, drafts, entry_row, signal_row
 from bot.dashboard.translation import message
+from bot.features.awareness.needs import Entry, Wait, find_needs, is_stopped, list_advice, shorten
 from bot.features.awareness.ranking import brief, signals, waiting_for_people
-from bot.features.awareness.signal import Concern, Signal
+from bot.features.awareness.signal import NEEDS, Concern, Signal
 from bot.features.checks.plan_order import Step, order_of
 from bot.features.drafts.table import OPEN
-from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
-from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import causes, is_agents, open_requests, repair_of
+from bot.state.feature_tables.repairs import repair_of
 from bot.state.feature_tables.runs import failed_runs
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
-from bot.vocabulary import HOUR, IssueId
+from bot.vocabulary import HOUR, DraftId, IssueId
 from bot.work.activity import PlanActivity, assess_activity, order_plans
-from bot.work.reasons import Status
-from bot.work.status import is_workable
 
 LISTED = 50
 """Rows of each kind of need."""
 QUIET_WEEKS = 4
-NEEDS = (Concern.QUESTION, Concern.NOT_PLANNED, Concern.DROPPED)
-"""The signals under "Needs you". The others are "Worth a look"."""
+GROUPS: dict[str, str] = {
+    Concern.QUESTION: "questions",
+    Concern.NOT_PLANNED: "questions",
+    Concern.DROPPED: "dropped",
+    Wait.PAUSED: "profiles",
+    Wait.STOPPED: "stopped",
+    Wait.REVIEW: "reviews",
+    Wait.PROPOSAL: "drafts",
+}
+"""The list of the page's data in which a need is. All others are ``obstacles``."""
 
 
 class Risk(StrEnum):
@@ -62,51 +68,49 @@ async def overview(viewer: Viewer, request: Request) -> Data:
 
 
 async def with_actions(data: Data, viewer: Viewer, parts: Parts) -> Data:
-    """Completes :func:`needs`. Questions and runs depend on the viewer's rights, so they are not cached."""
+    """Complete :func:`needs`. Questions, runs and profiles depend on the viewer's rights, so they are not cached."""
     asked, stopped = data["questions"], data["stopped"]
     rows = [one for item in asked["rows"] if (one := await question(viewer, item))]
     runs = await run_rows(
-        viewer, parts, (one for one in stopped["rows"] if _is_stopped(one, viewer.audience.state))
+        viewer, parts, (one for one in stopped["rows"] if is_stopped(one, viewer.audience.state))
     )
+    names = data["profiles"]["rows"]
+    profiles = [row for row in await paused(viewer, parts) if row["name"] in names] if names else []
     return data | {
         "questions": _listed(rows, asked["total"] - len(asked["rows"]) + len(rows)),
         "stopped": _listed(runs, stopped["total"] - len(stopped["rows"]) + len(runs)),
+        "profiles": _listed(profiles, len(profiles)),
     }
 
 
-def needs(
-    viewer: Viewer, found: Sequence[Signal], items: set[IssueId], planned: set[IssueId]
-) -> Data:
-    """What needs a person among ``items``, whose signals are ``found``, for ``home/needs.html``."""
-    state = viewer.audience.state
-    threads = sorted({one.item for one in OPEN.of(state).values()} & items)
-    waiting = [one for item in threads for one in drafts(item, viewer)]
-    asked = [one for one in found if one.rule in (Concern.QUESTION, Concern.NOT_PLANNED)]
-    dropped = [one for one in found if one.rule is Concern.DROPPED]
-    stopped = sorted(
-        one for one in AGENT_RUNS.of(state) if one in items and _is_stopped(one, state)
-    )
-    return {
-        "questions": _listed([one.item for one in asked[:LISTED]], len(asked)),
-        "stopped": _listed(stopped[:LISTED], len(stopped)),
-        "reviews": _reviews(viewer, items - {one.item for one in dropped}, planned),
-        "drafts": _listed([one | {"text": None} for one in waiting[:LISTED]], len(waiting)),
-        "dropped": _listed([signal_row(one, viewer) for one in dropped[:LISTED]], len(dropped)),
+def needs(viewer: Viewer, entries: Sequence[Entry]) -> Data:
+    """Group the ``entries`` of what needs the user, for ``home/needs.html``."""
+    groups = defaultdict[str, list[Entry]](list)
+    for entry in entries:
+        groups[GROUPS.get(entry.rule, "obstacles")].append(entry)
+
+    def list_items(group: str) -> list[IssueId]:
+        return [entry.item for entry in groups[group][:LISTED] if entry.item]
+
+    proposals = (DraftId(entry.name) for entry in groups["drafts"][:LISTED])
+    rows: dict[str, Sequence[object]] = {
+        "questions": list_items("questions"),
+        "obstacles": [entry_row(entry, viewer) for entry in groups["obstacles"][:LISTED]],
+        "profiles": [entry.name for entry in groups["profiles"]],
+        "stopped": list_items("stopped"),
+        "reviews": _build_reviews(list_items("reviews"), viewer),
+        "drafts": [draft_row(name, viewer) | {"text": None} for name in proposals],
+        "dropped": [entry_row(entry, viewer) for entry in groups["dropped"][:LISTED]],
     }
+    return {group: _listed(listed, len(groups[group])) for group, listed in rows.items()}
 
 
 def needs_of(plan: Plan) -> Data:
-    """Of the plan, all that it waits for, and the pull requests that close those."""
-    planned, near = {plan.master, *plan.rollup.open}, plan.audience.work.near
-    pulls = {pull for one in planned for pull in near(one).solved_by}
-    found = waiting_for_people(planned, plan.audience)
-    return needs(plan.viewer, found, {*filter(plan.audience.state_of, planned | pulls)}, planned)
-
-
-def _is_stopped(item: IssueId, state: State) -> bool:
-    """Until its agent has ended, it is listed among those at work."""
-    stopped = need_of(item, state) is Need.STOPPED
-    return stopped and is_workable(item, state) and not _is_run(item, state)
+    """Group the needs of the plan, of all that it waits for, and of the pull requests that close those."""
+    audience, planned = plan.audience, {plan.master, *plan.rollup.open}
+    pulls = {pull for item in planned for pull in audience.work.near(item).solved_by}
+    found = waiting_for_people(planned, audience)
+    return needs(plan.viewer, find_needs(found, audience, planned | pulls))
 
 
 def _overview(viewer: Viewer, *, twin: bool) -> Data:
@@ -118,18 +122,18 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
     found = signals(audience, viewer.habits)
     others = brief([one for one in found if one.rule not in NEEDS])
-    planned = {item for plan in plans if audience.open(plan.master) for item in plan.rollup.open}
-    threads = {one.item for one in OPEN.of(state).values() if one.item in state.items}
-    pulls = (one.id for one in audience.work.all_open if one.is_open_pull)
+    entries = find_needs(found, audience)
+    lines = shorten([entry for entry in entries if entry.item] + list_advice(found))
+    threads = {one.item for one in OPEN.of(state).values()}
     rows = [
         summary
         | {"risk": (risk := _risk(one, summary, found)) and risk.value}
-        | {"drafts": len([*drafts(one.master, viewer)]) if one.master in threads else 0}
+        | {"drafts": len(drafts(one.master, viewer)) if one.master in threads else 0}
         for one, summary in plans.items()
     ]
     return {
-        "attention": [signal_row(one.signal, viewer, one.more) for one in brief(found)],
-        **needs(viewer, found, {*threads, *pulls, *AGENT_RUNS.of(state)}, planned),
+        "attention": [entry_row(entry, viewer, more) for entry, more in lines],
+        **needs(viewer, entries),
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
         "claims": _claims(viewer),
         "masters": rows,
@@ -160,30 +164,10 @@ def _is_run(item: IssueId, state: State) -> bool:
     return (run := AGENT_RUNS.of(state).get(item)) is not None and run.is_running
 
 
-def _reviews(viewer: Viewer, items: Iterable[IssueId], planned: set[IssueId]) -> Data:
-    """In merge order. Where that leaves a choice: those of agents, those for a plan, people's, the newest."""
-    audience, state = viewer.audience, viewer.audience.state
-
-    def rank(pull: IssueId) -> tuple[object, ...]:
-        known, closes = state.items[pull], audience.work.near(pull).closes
-        unplanned = planned.isdisjoint((pull, *closes))
-        return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
-
-    opened = (one for one in items if one in state.items and state.items[one].is_open_pull)
-    pulls = {one for one in opened if _awaits_review(one, audience)}
-    order = order_of(heapq.nsmallest(LISTED, pulls, key=rank), audience, rank)
-    steps = [one for one in (*order.free, *order.stopped) if one.item in pulls]
-    return _listed([_review(one, viewer) for one in steps[:LISTED]], len(pulls))
-
-
-def _awaits_review(pull: IssueId, audience: Audience) -> bool:
-    """Not one that is upstream or on hold, nor one that is its author's turn. Agents hand in their work as drafts."""
-    state, known = audience.state, audience.state.items[pull]
-    served = state.repositories[pull.repo].installation is not None
-    unfinished = known.draft and not (known.author.bot or is_agents(pull, state))
-    sent_back = causes(pull, state) or any(one.reviewer for one in open_requests(pull, state))
-    held = audience.work.status(pull) is Status.ON_HOLD
-    return served and not (unfinished or sent_back or held)
+def _build_reviews(pulls: Sequence[IssueId], viewer: Viewer) -> list[Data]:
+    order = order_of(pulls, viewer.audience)
+    steps = {step.item: step for step in (*order.free, *order.stopped)}
+    return [_review(steps[pull], viewer) for pull in pulls]
 
 
 def _review(step: Step, viewer: Viewer) -> Data:

@@ -10,7 +10,7 @@ from bot.dashboard.cache import Cache
 from bot.dashboard.filters import Filters
 from bot.dashboard.graphs.plan import graph, with_all_items
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
-from bot.dashboard.pages.home import NEEDS, needs_of, with_actions
+from bot.dashboard.pages.home import needs_of, with_actions
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
 from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
@@ -23,6 +23,7 @@ from bot.dashboard.signals import drafts, signal_row
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import signals_of
+from bot.features.awareness.signal import NEEDS
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.wording import day
 from bot.state.repo_settings import masters
@@ -118,7 +119,7 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
         },
         "checks": plan.checks(),
         "silences": plan.silences(),
-        "drafts": [*drafts(plan.master, plan.viewer)],
+        "drafts": drafts(plan.master, plan.viewer),
         "signals": {
             "rows": [signal_row(one, plan.viewer) for one in found[:ROWS]],
             "more": dict(Counter(one.rule.value for one in found[ROWS:])),

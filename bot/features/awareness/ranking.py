@@ -1,7 +1,7 @@
 """What needs a person: the signals of all rules, ranked, and put into words. The time is ``audience.now``."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.features.awareness import ci_outages, concerns
 from bot.features.awareness.open_work import Habits, OpenWork
@@ -66,11 +66,17 @@ def signals_of(master: IssueId, audience: Audience, habits: Habits | None = None
 
 
 def waiting_for_people(items: Iterable[IssueId], audience: Audience) -> list[Signal]:
-    """The signals about questions and dropped dependencies of ``items``, whichever plan they belong to."""
-    work, rules = OpenWork(audience), (concerns.held, concerns.dropped)
-    return _ranked(
-        (rule(item, work) for item in filter(audience.open, items) for rule in rules), work
-    )
+    """Find the signals of the rules in ``NEEDS`` about ``items``, whichever plan they belong to."""
+    work = OpenWork(audience)
+    return _ranked(_find_needs({*filter(audience.open, items)}, work), work)
+
+
+def _find_needs(items: set[IssueId], work: OpenWork) -> Iterator[Signal | None]:
+    yield from ci_outages.find_signals(items, work)
+    for item in items:
+        yield from (concerns.held(item, work), concerns.runner(item, work))
+        yield from (concerns.unapproved(item, work), concerns.unrepaired(item, work))
+        yield concerns.dropped(item, work)
 
 
 def _closed_parts(items: Iterable[IssueId], work: OpenWork) -> Iterator[IssueId]:
@@ -82,12 +88,9 @@ def _found(
     items: set[IssueId], planned: set[IssueId], parents: set[IssueId], work: OpenWork
 ) -> Iterator[Signal | None]:
     yield from concerns.circles(items, work)
-    yield from ci_outages.find_signals(items, work)
+    yield from _find_needs(items, work)
     yield from (concerns.closed_parent(one, work) for one in parents)
-    for item in items:
-        yield from (concerns.held(item, work), concerns.runner(item, work))
-        yield from (concerns.unblocked(item, work), concerns.dropped(item, work))
-        yield from (concerns.unapproved(item, work), concerns.unrepaired(item, work))
+    yield from (concerns.unblocked(item, work) for item in items)
     for item in planned:
         if item in work.masters:
             yield from (concerns.stalled_path(item, work), concerns.scope(item, work))
@@ -133,17 +136,26 @@ def silenced_in(master: IssueId, audience: Audience) -> list[tuple[IssueId, Quie
 
 
 def brief(found: Sequence[Signal], since: Instant = Instant(0)) -> list[Line]:
-    """At most seven lines for ranked signals. Each rule gets one before any gets a second."""
-    total, best = Counter[Concern](), list[tuple[int, int]]()
-    for place, one in enumerate(found):
-        if one.since >= since:
-            total[one.rule] += 1
-            if total[one.rule] <= LINES_OF_A_RULE:
-                best.append((total[one.rule], place))
-    chosen = [found[place] for place in sorted(place for _, place in sorted(best)[:LINES])]
-    total.subtract(one.rule for one in chosen)
-    last = {one.rule: one for one in chosen}
-    return [Line(one, total[one.rule] if one is last[one.rule] else 0) for one in chosen]
+    """Choose at most seven lines for ranked signals."""
+    recent = [signal for signal in found if signal.since >= since]
+    chosen = choose_lines([signal.rule for signal in recent])
+    return [Line(recent[place], more) for place, more in chosen]
+
+
+def choose_lines(rules: Sequence[str], unlimited: Collection[str] = ()) -> list[tuple[int, int]]:
+    """Choose at most seven places in ``rules``, each with how many more of its rule have none.
+
+    Each rule gets one before any gets a second. Only those in ``unlimited`` get more than three.
+    """
+    total, best = Counter[str](), list[tuple[int, int]]()
+    for place, rule in enumerate(rules):
+        total[rule] += 1
+        if total[rule] <= LINES_OF_A_RULE or rule in unlimited:
+            best.append((total[rule], place))
+    chosen = sorted(place for _, place in sorted(best)[:LINES])
+    total.subtract(rules[place] for place in chosen)
+    last = {rules[place]: place for place in chosen}
+    return [(place, total[rules[place]] if place in last.values() else 0) for place in chosen]
 
 
 def critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ...]:

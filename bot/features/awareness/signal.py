@@ -31,6 +31,22 @@ class Concern(StrEnum):
     ORPHAN = "orphan"
 
 
+NEEDS = frozenset(
+    {
+        Concern.QUESTION,
+        Concern.NOT_PLANNED,
+        Concern.RUNNER,
+        Concern.CI_NOT_STARTED,
+        Concern.BASE_FAILS,
+        Concern.RERUN,
+        Concern.GIVEN_BACK,
+        Concern.UNREPAIRED,
+        Concern.DROPPED,
+        Concern.UNAPPROVED,
+    }
+)
+"""The rules whose work stops until a person acts. The others are only worth a look."""
+
 FIGURES = {
     Concern.QUESTION: (),
     Concern.NOT_PLANNED: (),

@@ -18,9 +18,17 @@ def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.M
     log = nullcontext(Opened(team.history, team.state))
     monkeypatch.setattr("bot.cli.plans.brief.opened", lambda _: log)
     assert "12h or 7d" in ecos("brief", "--since", "soon").err
-    (line,) = json.loads(ecos("brief", "--json").out)["lines"]
+    review, line = json.loads(ecos("brief", "--json").out)["lines"]
     told = ecos("brief", "--since", "3d")
 
+    assert (review["rule"], review["item"], review["silence"]) == (
+        "review",
+        "gerivdb/WAZAA#30",
+        None,
+    )
+    assert review["text"].endswith(
+        "waits for your review: https://github.com/gerivdb/WAZAA/pull/30"
+    )
     assert line["silence"] == "/ecos silence critical-path WAZAA#32 for 14d"
     assert line["evidence"] == ["gerivdb/WAZAA#29", "gerivdb/WAZAA#33"]
     assert told.out == f"critical-path  since 2026-03-02  {line['text']}\n"

@@ -1,0 +1,192 @@
+"""The one list of what needs the user, for ``ecos brief``, ``ecos scan``, ``ecos up`` and the dashboard.
+
+A need is something at which work stops until a person acts. The other signals are only worth a look.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
+from enum import StrEnum
+
+from bot.features.awareness.open_work import OpenWork
+from bot.features.awareness.ranking import TEXTS, choose_lines, sentence, signals
+from bot.features.awareness.reviews import find_reviews
+from bot.features.awareness.signal import NEEDS, Concern, Signal
+from bot.features.claims.runs.limits import budget_of
+from bot.features.drafts.quoting import is_outdated
+from bot.features.drafts.table import OPEN, Draft
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience
+from bot.record.clients import PROFILE_FAULTS
+from bot.state.feature_tables.agents import agent_named
+from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Need, need_of
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.repairs import repair_of
+from bot.state.model import State
+from bot.text.templates import Markdown
+from bot.vocabulary import DraftId, Instant, IssueId, Language
+from bot.work.status import is_workable
+
+
+class Wait(StrEnum):
+    """The needs that are no signals. They cannot be silenced, and are in no digest."""
+
+    PAUSED = "paused"
+    STOPPED = "stopped"
+    REVIEW = "review"
+    PROPOSAL = "proposal"
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """A need, or a signal that is worth a look.
+
+    ``key`` stays the same while the cause lasts. ``name``: of the paused profile, or of the proposed draft.
+    A paused profile has no ``item`` and no ``since``.
+    """
+
+    key: str
+    rule: Concern | Wait
+    item: IssueId | None = None
+    since: Instant | None = None
+    name: str = ""
+    signal: Signal | None = None
+
+
+def list_needs(audience: Audience) -> list[Entry]:
+    """List all that needs the user, the most urgent first. Reads every item: call it off the event loop."""
+    return find_needs(signals(audience), audience)
+
+
+def find_needs(
+    found: Sequence[Signal], audience: Audience, within: Collection[IssueId] | None = None
+) -> list[Entry]:
+    """List the needs, given the signals that were ``found``. ``within``: only at these items."""
+    work, state = OpenWork(audience), audience.state
+    needed = [signal for signal in found if signal.rule in NEEDS]
+    entries = [_wrap_signal(signal, work) for signal in needed]
+    if within is None:
+        entries += _find_paused_profiles(work)
+        pulls = {item.id for item in work.model.all_open if item.is_open_pull}
+    else:
+        pulls = {*within}
+    for item in sorted(AGENT_RUNS.of(state)):
+        if is_stopped(item, state) and (within is None or item in within):
+            entries.append(_build_stopped(item, state))
+    pulls -= {signal.item for signal in needed if signal.rule is Concern.DROPPED}
+    for pull in find_reviews(pulls, work):
+        key = _build_key(Wait.REVIEW, pull)
+        entries.append(Entry(key, Wait.REVIEW, pull, state.items[pull].created_at))
+    for name, draft in find_proposals(audience, within):
+        key = _build_key(Wait.PROPOSAL, name)
+        entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name))
+    return entries
+
+
+def list_advice(found: Sequence[Signal]) -> list[Entry]:
+    """List the signals that are only worth a look."""
+    return [
+        Entry(
+            _build_key(signal.rule, signal.item),
+            signal.rule,
+            signal.item,
+            signal.since,
+            signal=signal,
+        )
+        for signal in found
+        if signal.rule not in NEEDS
+    ]
+
+
+def shorten(entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
+    """Choose the lines of the brief, each with the number of further entries of its rule that have none."""
+    chosen = choose_lines([entry.rule for entry in entries], unlimited={*NEEDS, *Wait})
+    return [(entries[place], more) for place, more in chosen]
+
+
+def describe(
+    entry: Entry, audience: Audience, more: int = 0, language: Language | None = None
+) -> str:
+    """Say in one line what waits, and what to do. ``language`` replaces the audience's."""
+    if entry.signal:
+        return sentence(entry.signal, audience, more, language)
+    say, state = TEXTS[language or audience.language], audience.state
+    if entry.item is None:
+        text = say.paused(profile=entry.name)
+    else:
+        item = audience.name(entry.item) + audience.title(entry.item)
+        repository = state.repositories[entry.item.repo].snapshot.name
+        pages, number = f"{audience.pages}/{repository}", entry.item.number
+        if entry.rule is Wait.REVIEW:
+            approved = bool(repair_of(entry.item, state).approvers)
+            address = Markdown(f"{pages}/pull/{number}")
+            text = say.review(item=item, approved=approved, address=address)
+        elif entry.rule is Wait.PROPOSAL:
+            comment = OPEN.of(state)[DraftId(entry.name)].comment
+            address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
+            text = say.proposal(item=item, draft=entry.name, address=address)
+        else:
+            text = say.stopped(item=item, name=str(audience.short(entry.item)))
+    return str(say.with_more(text=text, more=more))
+
+
+def find_proposals(
+    audience: Audience, within: Collection[IssueId] | None = None
+) -> Iterator[tuple[DraftId, Draft]]:
+    """Find the drafts that are proposed in a thread and cite nothing that is hidden, the oldest first."""
+    state = audience.state
+    for name, draft in sorted(OPEN.of(state).items(), key=lambda pair: (pair[1].at, pair[0])):
+        if draft.item not in state.items or (within is not None and draft.item not in within):
+            continue
+        shown = draft.comment and draft.body and audience.words(draft.body)
+        readable = all(audience.readable(cited.item) for cited in draft.cites)
+        if shown and readable and not is_outdated(draft, state, audience.words):
+            yield name, draft
+
+
+def is_stopped(item: IssueId, state: State) -> bool:
+    """Tell whether a person stopped the run of ``item``, and its agent has ended."""
+    if need_of(item, state) is not Need.STOPPED:
+        return False
+    return is_workable(item, state) and not AGENT_RUNS.of(state)[item].is_running
+
+
+def _build_stopped(item: IssueId, state: State) -> Entry:
+    run = AGENT_RUNS.of(state)[item]
+    ended = run.attempts[-1].ended if run.attempts else None
+    return Entry(_build_key(Wait.STOPPED, item), Wait.STOPPED, item, ended or run.began)
+
+
+def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
+    """Find the paused profiles, except those whose fault has the signal ``runner``."""
+    attempts = work.runner_faults.values()
+    reported = {attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS}
+    for name in sorted(ACCOUNTS.of(work.state)):
+        pause = budget_of(name, work.state, work.now).pause
+        if pause is None or pause.only or (pause.cause and name in reported):
+            continue
+        if agent_named(name, work.state):
+            yield Entry(_build_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
+
+
+def _wrap_signal(signal: Signal, work: OpenWork) -> Entry:
+    """Make the entry for ``signal``. The key of an outage names its cause, since its item and time change."""
+    cause: tuple[object, ...]
+    match signal.rule:
+        case Concern.RUNNER:
+            attempt = work.runner_faults[signal.item]
+            where = attempt.profile if attempt.ending in PROFILE_FAULTS else signal.item.repo
+            cause = attempt.ending, where
+        case Concern.CI_NOT_STARTED:
+            cause = ()
+        case Concern.BASE_FAILS | Concern.RERUN:
+            cause = signal.item.repo, BRANCHES.of(work.state)[signal.item].base
+        case Concern.QUESTION | Concern.NOT_PLANNED:
+            cause = signal.item, signal.since
+        case _:
+            cause = (signal.item,)
+    key = _build_key(signal.rule, *cause)
+    return Entry(key, signal.rule, signal.item, signal.since, signal=signal)
+
+
+def _build_key(*parts: object) -> str:
+    words = (f"{part.repo}#{part.number}" if isinstance(part, IssueId) else part for part in parts)
+    return ":".join(map(str, words))

@@ -1,0 +1,64 @@
+"""Finds the pull requests that wait for a person's review."""
+
+from collections.abc import Iterable
+
+from bot.features.awareness.open_work import OpenWork
+from bot.features.checks.plan_order import order_of
+from bot.state.feature_tables.claims import CLAIMS, closed_by
+from bot.state.feature_tables.repairs import causes, is_agents, is_given_up, open_requests
+from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
+from bot.state.model import State
+from bot.vocabulary import IssueId
+from bot.work.reasons import Status
+
+ORDERED = 50
+"""So many are put in merge order, which is slow. The others follow by rank."""
+
+
+def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
+    """Find the pull requests among ``items`` that are to be reviewed, in merge order.
+
+    Where that leaves a choice: those of agents, those for a plan, people's, the newest.
+    """
+    state = work.state
+    pulls = {item for item in items if _awaits_review(item, work)}
+    if len(pulls) < 2:
+        return [*pulls]
+    planned = work.under(filter(work.audience.open, work.masters))
+
+    def rank(pull: IssueId) -> tuple[object, ...]:
+        known, closes = state.items[pull], work.model.near(pull).closes
+        unplanned = planned.isdisjoint((pull, *closes))
+        return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
+
+    ranked = sorted(pulls, key=rank)
+    order = order_of(ranked[:ORDERED], work.audience, rank)
+    ordered = [step.item for step in (*order.free, *order.stopped) if step.item in pulls]
+    return [*dict.fromkeys(ordered + ranked)]
+
+
+def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
+    """Tell whether it is a reviewer's turn. Agents hand in their work as drafts."""
+    state = work.state
+    known = state.items.get(pull)
+    if known is None or not known.is_open_pull or pull.repo not in work.watched:
+        return False
+    if is_agents(pull, state):
+        if _is_in_repair(pull, state) or _waits_for_ci(pull, state):
+            return False
+    elif known.draft and not known.author.bot:
+        return False
+    sent_back = any(request.reviewer for request in open_requests(pull, state))
+    return not sent_back and work.model.status(pull) is not Status.ON_HOLD
+
+
+def _is_in_repair(pull: IssueId, state: State) -> bool:
+    """Tell whether it needs a repair or is getting one. An agent may push before it has finished."""
+    claims = (CLAIMS.of(state).get(item) for item in closed_by(pull, state))
+    taken = any(claim and claim.repairs and claim.pull == pull for claim in claims)
+    return taken or bool(causes(pull, state)) or is_given_up(pull, state)
+
+
+def _waits_for_ci(pull: IssueId, state: State) -> bool:
+    """Tell whether a check did not start, or failed because of the base. The cause has a line of its own."""
+    return any(blame_failure(run) is not Blame.WORK for run in failed_runs(pull, state))
