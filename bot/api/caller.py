@@ -43,6 +43,8 @@ class Caller(Passages):
     works: frozenset[RepoId]
     access: Access
     ports: Ports
+    for_terminal: bool = False
+    """The operator's own runner acts as this agent."""
 
     @property
     def state(self) -> State:

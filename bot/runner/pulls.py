@@ -76,6 +76,13 @@ class Pulls:
             return False
         return issue.state == "closed" or issue.number != ref.number
 
+    async def add_label(self, ref: IssueRef, label: str) -> None:
+        path, what = f"{repository_path(ref.repo)}/issues/{ref.number}/labels", f"a label for {ref}"
+        outcome = await self.github.send(Call(None, "POST", path, body={"labels": [label]}))
+        answer = spoken(outcome, what)
+        if answer.status != 200:
+            raise Outage(f"GitHub refused {what} with {answer.status}: {_why(answer)}")
+
     async def open(self, ref: IssueRef, branch: str, title: str, body: str) -> PullRequest:
         """Return the pull request of ``branch``, or open a draft. What a person has ended is not proposed again."""
         if found := await self.newest(ref.repo, branch):

@@ -13,6 +13,7 @@ from typing import Any
 import click
 
 from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
+from bot.cli.agents.run_request import describe_questions, request_work
 from bot.cli.agents.run_screen import print_event, screen
 from bot.cli.client import remote
 from bot.cli.client.supervised import end_with_parent
@@ -103,8 +104,9 @@ class RunGroup(click.Group):
 def run_command(context: click.Context, /, **given: Any) -> int | None:
     """Start coding agents on ready issues, and open a draft pull request for each.
 
-    With PLAN, only on its work, or on that one issue if it has no parts. It needs the running bot, git, and your
-    GitHub token, from `gh` or GH_TOKEN. On another machine, set ECOS_URL and an agent's ECOS_TOKEN.
+    With PLAN, only on its work, which it offers to label. An issue without parts runs alone, and needs no label.
+    It needs the running bot, git, and your GitHub token, from `gh` or GH_TOKEN.
+    On another machine, set ECOS_URL and an agent's ECOS_TOKEN.
     Ctrl-C stops the agents and keeps their work.
     """
     return None if context.invoked_subcommand else _start(Options(**given))
@@ -167,10 +169,14 @@ async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Ne
         raise click.UsageError(str(error)) from None
 
 
+def _has_agent_token(environment: Mapping[str, str]) -> bool:
+    return bool(texts_of(environment)["ECOS_TOKEN"])
+
+
 async def _run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
     async with _parts(environment, options, profile) as parts:
         parts.check()
-        if texts_of(environment)["ECOS_TOKEN"]:
+        if _has_agent_token(environment):
             await parts.bot.call(
                 LIST, runs.List()
             )  # a wrong address is an error now, not an outage
@@ -186,7 +192,10 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
                 ) from None
             if warn:
                 show(NO_SANDBOX.format(name=profile.name), err=True)
-            runner = Runner(parts, await _build_request(parts, options, name), once=options.once)
+            request = await _build_request(parts, options, name)
+            if not _has_agent_token(environment):
+                await request_work(parts, request)
+            runner = Runner(parts, request, once=options.once)
             async with screen(runner):
                 stopped = await _until_stopped(runner)
     if stopped:
@@ -218,10 +227,14 @@ async def _until_stopped(runner: Runner) -> bool:
 
 async def _preview(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
     async with _parts(environment, options, profile) as parts:
-        found = await parts.bot.call(PREVIEW, await _build_request(parts, options, "dry-run"))
+        request = await _build_request(parts, options, "dry-run")
+        found = await parts.bot.call(PREVIEW, request)
+        message = found.message
+        if not _has_agent_token(environment):
+            message = f"{message} {await describe_questions(parts, request)}".strip()
         jobs = [await _planned(parts, *one) for one in zip(found.jobs, found.contexts, strict=True)]
         lines = [line for job in jobs for line in _lines(job)]
-        show_result({"jobs": jobs, "message": found.message}, filter(None, (*lines, found.message)))
+        show_result({"jobs": jobs, "message": message}, filter(None, (*lines, message)))
         parts.check()
     return FINE
 

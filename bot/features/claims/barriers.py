@@ -2,20 +2,18 @@
 
 from collections.abc import Collection
 from enum import StrEnum
-from functools import lru_cache
 from typing import ClassVar
 
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.policy import AgentRules
 from bot.state.feature_tables.agents import PROFILES, profiles
-from bot.state.feature_tables.approvals import awaits_approval, has_label
+from bot.state.feature_tables.approvals import awaits_approval
 from bot.state.feature_tables.claims import TERMINAL, Holder, marked
+from bot.state.feature_tables.run_requests import is_requested, lacks_label
 from bot.state.model import State
-from bot.text.skills import digest, label_digest
+from bot.text.skills import digest
 from bot.vocabulary import IssueId
-
-_label_digest = lru_cache(maxsize=1)(label_digest)
 
 
 class Barrier(StrEnum):
@@ -45,26 +43,62 @@ class Barriers:
         is_agent = worker.agent and worker != TERMINAL
         self.rules = rules = state.policy.agent_rules if is_agent else AgentRules()
         self._state, self._screens = state, rules.label or rules.approve_filed
+        self._agent = worker.agent
         profile = profiles(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
-        self._own = {digest(skill) for skill, _ in profile.skills} if profile else None
-        self._named = {*skill_names(state)} if profile else set()
+        self._own = {digest(skill) for skill, _ in profile.skills} if profile else set()
+        self._named = {*skill_names(state)} if rules.obey_roster else set()
 
     def at(self, item: IssueId) -> Barrier | None:
-        if self._screens and (barrier := policy_barrier(item, self._state)):
+        if self._screens and (barrier := self._find_policy_barrier(item)):
             return barrier
-        if self._own is not None:
-            required = required_skills(item, self._named, self._state)
-            if required and required.isdisjoint(self._own):
-                return Barrier.NO_SKILL
+        if self.rules.obey_roster and self._lacks_skill(item):
+            return Barrier.NO_SKILL
         return None
 
+    def _find_policy_barrier(self, item: IssueId) -> Barrier | None:
+        return policy_barrier(item, self._state, self._agent)
 
-def policy_barrier(item: IssueId, state: State) -> Barrier | None:
-    """What keeps all agents from ``item``."""
-    label = state.policy.agent_rules.label
-    if label and not has_label(item, _label_digest(label), state):
+    def _lacks_skill(self, item: IssueId) -> bool:
+        required = required_skills(item, self._named, self._state)
+        return bool(required) and required.isdisjoint(self._own)
+
+
+class RunnerBarriers(Barriers):
+    """For a runner. ``skills``: digests from the operator's profile, which count as if the roster had them.
+
+    ``named``: an issue that the operator is about to request, for a dry run.
+    """
+
+    def __init__(
+        self, worker: Holder, state: State, skills: Collection[str], named: IssueId | None
+    ) -> None:
+        super().__init__(worker, state)
+        self._skills, self._requested = skills, named
+
+    def _find_policy_barrier(self, item: IssueId) -> Barrier | None:
+        if item == self._requested:
+            return _find_approval_barrier(item, self._state)
+        return super()._find_policy_barrier(item)
+
+    def _lacks_skill(self, item: IssueId) -> bool:
+        """An agent without skills in the roster is kept only from work that another member has a skill for."""
+        required = required_skills(item, self._named, self._state)
+        if not required.isdisjoint(self._skills):
+            return False
+        if self._own:
+            return super()._lacks_skill(item)
+        return not required.isdisjoint(self._named)
+
+
+def policy_barrier(item: IssueId, state: State, agent: str = "") -> Barrier | None:
+    """What keeps ``agent`` from ``item`` whatever its skills. Without a name, that of any agent."""
+    if lacks_label(item, state) and not is_requested(item, agent, state):
         return Barrier.NO_LABEL
+    return _find_approval_barrier(item, state)
+
+
+def _find_approval_barrier(item: IssueId, state: State) -> Barrier | None:
     return Barrier.UNAPPROVED if awaits_approval(item, state) else None
 
 

@@ -23,6 +23,7 @@ from bot.state.feature_tables.claims import (
     marked,
 )
 from bot.state.feature_tables.holds import QUESTIONS, RELEASES, Question
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_label
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -237,11 +238,14 @@ def _copied(asked: Question, copies: dict[TextId, TextId]) -> Question:
 
 
 def _mark(branch: State, fact: MarksObserved, index: Index, now: Instant) -> None:
-    """An approval ends with its label, whoever sets that again."""
+    """An approval ends with its label, whoever sets that again. So does a request to run the issue."""
     approved = approval_of(fact.item, branch)
+    had_label = not lacks_label(fact.item, branch)
     MARKS.put(branch, fact.item, fact.marked, index)
     if approved and not approval_of(fact.item, branch):
         APPROVALS.drop(branch, fact.item, index)
+    if fact.item in RUN_REQUESTS.of(branch) and had_label and lacks_label(fact.item, branch):
+        RUN_REQUESTS.drop(branch, fact.item, index)
 
 
 def _register(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:

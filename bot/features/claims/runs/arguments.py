@@ -70,6 +70,47 @@ class IsPlan(Arguments, frozen=True):
     item: Item
 
 
+class Inspect(Arguments, frozen=True):
+    """``item``: an issue or a plan."""
+
+    item: Item
+
+
+class UnapprovedText(Struct, frozen=True):
+    """A description that nobody with triage rights wrote or approved. ``digest`` names it with its title."""
+
+    author: str
+    body: str
+    digest: str
+
+
+class Candidate(Struct, frozen=True, kw_only=True):
+    """An open issue, and what it lacks before an agent may take it."""
+
+    item: str
+    title: str
+    lacks_label: bool
+    unapproved: UnapprovedText | None
+
+
+class Inspection(Struct, frozen=True):
+    """``label``: the one that the policy asks for."""
+
+    label: str | None
+    issues: tuple[Candidate, ...]
+
+
+class Request(Arguments, frozen=True):
+    """Let agents take ``item`` without the label. With ``profile``, only that agent begins it.
+
+    ``approved``: the digest of its :class:`UnapprovedText`, once a person has read that.
+    """
+
+    item: Item
+    profile: Name = ""
+    approved: Annotated[str, Meta(max_length=64)] = ""
+
+
 class Next(Arguments, frozen=True):
     """``profile``: the agent that the terminal acts as. With an agent's token, it is that agent in all operations.
 

@@ -1,18 +1,19 @@
 """What runs add to the tables of the core."""
 
-from bot.features.claims.runs import commands, facts, rules, texts
+from bot.features.claims.runs import commands, facts, requests, rules, texts
 from bot.features.claims.runs.watcher import RunWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 RUNNING = Feature(
     rows=(commands.ROW,),
     meanings=(commands.MEANING,),
-    folds=facts.FOLDS,
-    tables=(AGENT_RUNS, ACCOUNTS),
+    folds=(*facts.FOLDS, requests.FOLD),
+    tables=(AGENT_RUNS, ACCOUNTS, RUN_REQUESTS),
     wordings=(texts.WORDING,),
-    sentences=texts.SENTENCES,
-    rules=(rules.called,),
-    needs=(rules.NEEDS,),
+    sentences=(*texts.SENTENCES, *requests.SENTENCES),
+    rules=(rules.called, requests.decide_request),
+    needs=(rules.NEEDS, requests.NEEDS),
     works=(RunWatcher,),
 )

@@ -23,6 +23,7 @@ from bot.state.feature_tables.attempts import (
     used_today,
 )
 from bot.state.feature_tables.repairs import Flaw, causes, pull_to_repair
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 
@@ -85,7 +86,8 @@ class Budget:
             return None
         if backoff.cause not in BASE_FAULTS:
             return Obstacle.BACKOFF
-        return None if is_named or self._has_untried_request(item) else Obstacle.BASE
+        is_wanted = is_named or is_requested_despite_base(item, self.state)
+        return None if is_wanted or self._has_untried_request(item) else Obstacle.BASE
 
     def _has_untried_request(self, item: IssueId) -> bool:
         """Whether a person asked for a repair, and no attempt has failed on the base since."""
@@ -176,6 +178,17 @@ def budget_of(profile: str, state: State, now: Instant, declared: Settings | Non
     account = account_of(profile, state)
     declared = account.declared if declared is None else declared
     return Budget(profile, account, DEFAULTS | dict(declared) | dict(account.chosen), state, now)
+
+
+def is_requested_despite_base(item: IssueId, state: State) -> bool:
+    request = RUN_REQUESTS.of(state).get(item)
+    return request is not None and request.despite_base
+
+
+def is_base_failing(repo: RepoId, state: State) -> bool:
+    """Whether any runner has seen the set-up or the tests fail on the base of ``repo``."""
+    backoffs = (backoff for account in ACCOUNTS.of(state).values() for backoff in account.backoffs)
+    return any(backoff.repo == repo and backoff.cause in BASE_FAULTS for backoff in backoffs)
 
 
 def bookings(state: State) -> list[Booking]:

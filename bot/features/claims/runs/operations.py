@@ -21,6 +21,15 @@ ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _runs(bot).enro
 IS_PLAN = Operation(
     "runs.is_plan", types.IsPlan, bool, lambda bot: _runs(bot).is_plan, READS, RUNNER
 )
+INSPECT = Operation(
+    "runs.inspect",
+    types.Inspect,
+    types.Inspection,
+    lambda bot: _runs(bot).inspect,
+    READS,
+    slow=True,
+)
+REQUEST = Operation("runs.request", types.Request, str, lambda bot: _runs(bot).request, AGAIN)
 NEXT = Operation(
     "runs.next", types.Next, types.NextResult, lambda bot: _runs(bot).next, AGAIN, RUNNER
 )

@@ -84,13 +84,14 @@ class Backlog:
         plan: IssueId | None,
         wanted: Selection,
         skip: Callable[[IssueId], bool] = lambda _: False,
+        of_runner: Barriers | None = None,
     ) -> Ranked | None:
         """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
         state, name = caller.state, str(caller.holder)
         skipped, offers = {*self.released(caller.holder.agent)}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
-        board, barrier = self._board(caller), self.screening.known(caller)
+        board, barrier = self._board(caller), self.screening.known(caller, of_runner)
         items = board.sorted(plan)
         repairs = self.repairs(caller, plan, wanted)
         answered, others = answered_for(caller.holder, state, caller.ports.now())

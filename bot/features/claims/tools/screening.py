@@ -41,9 +41,11 @@ class Screening:
             return self._claiming[caller.holder.agent]
         return nullcontext()
 
-    def known(self, caller: Caller) -> Callable[[IssueId], Barrier | None]:
+    def known(
+        self, caller: Caller, of_runner: Barriers | None = None
+    ) -> Callable[[IssueId], Barrier | None]:
         """The barrier at an item, without asking GitHub. Use it before the next ``await``."""
-        barriers = Barriers(caller.holder, caller.state)
+        barriers = of_runner or Barriers(caller.holder, caller.state)
         if not barriers.rules.skip_unreadable:
             return barriers.at
         return lambda item: barriers.at(item) or self._known_unreadable(caller, item)

@@ -5,7 +5,7 @@ from collections.abc import Collection, Sequence
 from functools import cache, cached_property
 
 from bot.api.caller import Caller
-from bot.features.claims.barriers import required_skills, skill_names
+from bot.features.claims.barriers import RunnerBarriers, required_skills, skill_names
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.limits import Budget, Obstacle, bookings, budget_of
 from bot.features.claims.runs.service.units import settings_of
@@ -53,7 +53,9 @@ class Choice:
     ``outsiders``: for each repository, an author whom :meth:`why_nothing` took to have no rights.
     """
 
-    def __init__(self, caller: Caller, asked: types.Next, backlog: Backlog) -> None:
+    def __init__(
+        self, caller: Caller, asked: types.Next, backlog: Backlog, *, is_preview: bool = False
+    ) -> None:
         self.outsiders = dict[RepoId, Actor]()
         self._caller, self._runner, self._backlog = caller, asked.runner, backlog
         self._state = caller.state
@@ -65,6 +67,10 @@ class Choice:
         self._wanted = Selection(repos, only=self.issue)
         self.skills = tuple(sorted(map(label_digest, asked.skills)))
         self._named = {*skill_names(self._state), *self.skills}
+        granted = self.skills if caller.for_terminal else ()
+        to_request = self.issue if is_preview and caller.for_terminal else None
+        self._barriers = RunnerBarriers(caller.holder, self._state, granted, to_request)
+        self._barrier_at = backlog.screening.known(caller, self._barriers)
         self.declared = settings_of(asked.limits)
         self.budget = budget_of(caller.holder.agent, self._state, caller.ports.now(), self.declared)
         self.closed = _closed(self.budget) if "open_pull_requests" in self.budget.limits else 0
@@ -74,17 +80,17 @@ class Choice:
         if self.budget.obstacle(self._runner):
             return None
         failing: dict[IssueId, Instant] = {}
-        barrier, runs = self._backlog.screening.known(self._caller), AGENT_RUNS.of(self._state)
+        runs = AGENT_RUNS.of(self._state)
 
         def skip(item: IssueId) -> bool:
             if item in tried or self.why_not(item):
                 return True
             last = runs[item].attempts[-2:] if item in runs else ()
-            if self._showed_fault(last) and not barrier(item):
+            if self._showed_fault(last) and not self._barrier_at(item):
                 failing[item] = last[-1].began
             return item in failing
 
-        best = self._backlog.best(self._caller, self.plan, self._wanted, skip)
+        best = self._backlog.best(self._caller, self.plan, self._wanted, skip, self._barriers)
         return best.item if best else min(failing, key=failing.__getitem__, default=None)
 
     def _showed_fault(self, last_two: Sequence[Attempt]) -> bool:
@@ -117,8 +123,8 @@ class Choice:
         required = required_skills(item, self._named, state) if self.skills else None
         return "no-skill" if required and required.isdisjoint(self.skills) else None
 
-    def _reason(self, item: IssueId, barrier: str | None) -> str:
-        reason = barrier or self.why_not(item) or ""
+    def _reason(self, item: IssueId) -> str:
+        reason = self._barrier_at(item) or self.why_not(item) or ""
         if reason not in ("unvouched", "unreadable"):
             return reason
         if (author := self._state.items[item].author).login and not author.bot:
@@ -136,12 +142,9 @@ class Choice:
         caller, backlog = self._caller, self._backlog
         if obstacle := self.budget.obstacle(self._runner):
             return obstacle.value, _explained(obstacle, self.budget, self._retry({None}))
-        found, barrier = (
-            backlog.sorted(caller, self.plan, self._wanted),
-            backlog.screening.known(caller),
-        )
+        found = backlog.sorted(caller, self.plan, self._wanted)
         items = (*self._repairs, *(rank.item for rank in found.ready))
-        reasons = Counter(ADVICE.get(self._reason(item, barrier(item))) for item in items)
+        reasons = Counter(ADVICE.get(self._reason(item)) for item in items)
         if any(self.why_not(item) is Obstacle.PAUSED for item in items):
             return Obstacle.PAUSED.value, _explained(Obstacle.PAUSED, self.budget, "")
         held = found.having(Status.ON_HOLD)

@@ -15,7 +15,7 @@ from bot.features.claims.runs.arguments import NEEDS
 from bot.features.claims.runs.branches import is_runners
 from bot.features.claims.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.claims.runs.limits import budget_of
-from bot.features.claims.runs.service import listing
+from bot.features.claims.runs.service import listing, requesting
 from bot.features.claims.runs.service.pulls import branch_of
 from bot.features.claims.runs.service.reports import Report, Reports
 from bot.features.claims.runs.service.starting import Starter, question_for
@@ -25,6 +25,7 @@ from bot.features.claims.tools.service import ClaimTools
 from bot.frozen import replace
 from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR, Grants
+from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.record.clients import NOT_STARTED, Ending, Grant
 from bot.record.policy import AGENT_NAME, Agent
 from bot.state.feature_tables.agents import agent_named
@@ -40,6 +41,7 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import Holder, deciding_pull
 from bot.state.feature_tables.holds import QUESTIONS
+from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_know
 from bot.vocabulary import Index, IssueId
 from bot.work.reasons import Status
@@ -66,8 +68,19 @@ class RunService:
 
     async def is_plan(self, caller: Caller, asked: types.IsPlan) -> bool:
         """A runner asks once, so that a plan whose parts are removed never becomes its work."""
-        item, work = caller.item(asked.item), caller.work()
-        return item in work.masters or bool(work.parts(item))
+        return requesting.is_plan(caller.item(asked.item), caller.work())
+
+    async def inspect(self, caller: Caller, asked: types.Inspect) -> types.Inspection:
+        issues = requesting.list_issues_to_run(caller.item(asked.item), caller.work())
+        candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
+        return types.Inspection(caller.state.policy.agent_rules.label, tuple(candidates))
+
+    async def request(self, caller: Caller, asked: types.Request) -> str:
+        """Only the terminal has this right. Returns the issue's name."""
+        item = caller.item(asked.item)
+        request = RunRequest(KEY_HOLDER, asked.profile and _known(caller, asked.profile))
+        await requesting.request_run(self._calls, caller, item, request, asked.approved)
+        return str(caller.name(item))
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         slot = await _agent(caller, asked.profile, f"{asked.runner}-{asked.slot}")
@@ -75,7 +88,7 @@ class RunService:
 
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
         if caller.grant == OPERATOR and agent_named(asked.profile, caller.state) is None:
-            caller = replace_fields(caller, holder=Holder(_name(asked.profile)))
+            caller = replace_fields(caller, holder=Holder(_name(asked.profile)), for_terminal=True)
         else:
             caller = await _agent(caller, asked.profile)
         found = await self._starter.preview(caller, asked)
@@ -230,8 +243,10 @@ def _known(caller: Caller, profile: str) -> str:
 
 async def _agent(caller: Caller, profile: str, slot: str = "") -> Caller:
     """The terminal acts as the profile's agent, so that the rules for agents bind it."""
-    name = _known(caller, profile) if caller.grant == OPERATOR else caller.grant.name
-    return await caller_of(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
+    is_terminal = caller.grant == OPERATOR
+    name = _known(caller, profile) if is_terminal else caller.grant.name
+    agent = await caller_of(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
+    return replace_fields(agent, for_terminal=is_terminal)
 
 
 def _child(caller: Caller, job: types.Job) -> Caller:

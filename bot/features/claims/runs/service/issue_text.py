@@ -9,9 +9,10 @@ from bot.errors import Outage
 from bot.github import reader
 from bot.github.objects import ItemRead
 from bot.record.clients import Ending
-from bot.state.feature_tables.approvals import EDITS, has_label
+from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import Booking
 from bot.state.feature_tables.claims import deciding_pull, marked
+from bot.state.feature_tables.run_requests import is_requested, lacks_label
 from bot.text.hidden import without_hidden
 from bot.text.skills import label_digest
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
@@ -84,8 +85,7 @@ class IssueChanges:
         item, state = booking.item, caller.state
         if item not in state.items or (deciding_pull(item, state) and not booking.turn):
             return None  # Nothing is left to hold back.
-        label = state.policy.agent_rules.label
-        if label and not has_label(item, label_digest(label), state):
+        if lacks_label(item, state) and not is_requested(item, caller.holder.agent, state):
             return Ending.STOPPED, _UNLABELLED
         try:
             if item in EDITS.of(state) and not await is_vouched(caller, item):
@@ -101,7 +101,9 @@ class IssueChanges:
         if digest_known_text(caller, item) not in ("", given):
             return _EDITED
         version = _read_version(caller, item)
-        change = _describe_change(caller, await _fetch_issue(caller, item), given)
+        # An issue that ecos knows without the label runs because the operator asked for it.
+        label = None if lacks_label(item, caller.state) else caller.state.policy.agent_rules.label
+        change = _describe_change(await _fetch_issue(caller, item), label, given)
         if change:
             self._lags[item] = _Lag(version, Instant(caller.ports.now() + LONGEST_LAG))
         return change
@@ -120,10 +122,9 @@ async def _fetch_issue(caller: Caller, item: IssueId) -> ItemRead | None:
     return reader.read_item(await caller.access.github.send(call))
 
 
-def _describe_change(caller: Caller, issue: ItemRead | None, given: str) -> str | None:
+def _describe_change(issue: ItemRead | None, label: str | None, given: str) -> str | None:
     if issue is None or issue.state is not ItemState.OPEN:
         return "the issue is closed or gone"
-    label = caller.state.policy.agent_rules.label
     if label and label_digest(label) not in (*issue.marks.labels, *issue.marks.skills):
         return _UNLABELLED
     return None if digest_text(issue.title, issue.body or "") == given else _EDITED

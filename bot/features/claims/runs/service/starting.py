@@ -14,7 +14,7 @@ from bot.features.claims.rules import forbidden
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.branches import is_runners
 from bot.features.claims.runs.facts import BeatCalled, StartCalled
-from bot.features.claims.runs.limits import budget_of
+from bot.features.claims.runs.limits import budget_of, is_requested_despite_base
 from bot.features.claims.runs.rules import claim_of, prepare_run, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice
 from bot.features.claims.runs.service.issue_text import IssueChanges, digest_known_text, is_vouched
@@ -29,6 +29,7 @@ from bot.features.claims.tools.waiting import PAUSE
 from bot.frozen import replace
 from bot.messaging.tokens import Grants, digest_of, new_token
 from bot.record.clients import BASE_FAULTS
+from bot.record.kind import Fact
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -73,15 +74,19 @@ class Starter:
         self._unshown: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
         """By profile and issue: until when its repair is passed over, and why."""
 
-    def _choice(self, caller: Caller, asked: types.Next) -> Choice:
-        return Choice(caller, asked, self._backlog)
+    def _choice(self, caller: Caller, asked: types.Next, *, is_preview: bool = False) -> Choice:
+        return Choice(caller, asked, self._backlog, is_preview=is_preview)
 
-    async def _why_nothing(self, caller: Caller, asked: types.Next) -> tuple[str, str]:
-        choice = self._choice(caller, asked)
+    async def _why_nothing(
+        self, caller: Caller, asked: types.Next, *, is_preview: bool = False
+    ) -> tuple[str, str]:
+        choice = self._choice(caller, asked, is_preview=is_preview)
         why = choice.why_nothing()
         for repo, author in choice.outsiders.items():
             await self._backlog.screening.learn_right(caller, author, repo)
-        return self._choice(caller, asked).why_nothing() if choice.outsiders else why
+        if choice.outsiders:
+            why = self._choice(caller, asked, is_preview=is_preview).why_nothing()
+        return why
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         """Each look has the caller's present rights."""
@@ -98,7 +103,8 @@ class Starter:
                 look = self._may_start(caller, asked) and self.conflicts.next_look(caller)
                 pause = (look - caller.ports.now()) / 1000 if look else RECHECK
                 await turn.wait(rung, max(PAUSE, min(end - clock(), pause, RECHECK)))
-                caller = await caller_of(caller.grant, caller.access, caller.ports)
+                renewed = await caller_of(caller.grant, caller.access, caller.ports)
+                caller = replace_fields(renewed, for_terminal=caller.for_terminal)
                 if token and self._tokens.named(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
         raise Outage("ecos stops, and nothing was started: call again")
@@ -146,6 +152,9 @@ class Starter:
         self._unshown = {key: entry for key, entry in self._unshown.items() if now < entry[0]}
         return {item: why for (name, item), (_, why) in self._unshown.items() if name == own}
 
+    def _list_postponed(self, caller: Caller) -> set[IssueId]:
+        return {*self._passed_over(caller), *self.issue_changes.list_unread(caller)}
+
     async def _offered(
         self, caller: Caller, item: IssueId, pull: IssueId | None
     ) -> types.Job | None:
@@ -192,7 +201,7 @@ class Starter:
 
     async def _start(self, caller: Caller, asked: types.Next) -> types.Job | None:
         profile = caller.holder.agent
-        tried = {*self._passed_over(caller), *self.issue_changes.list_unread(caller)}
+        tried = self._list_postponed(caller)
         if self._may_start(caller, asked):
             await self.conflicts.look(caller)
         while self._may_start(caller, asked) and (item := self._choice(caller, asked).best(tried)):
@@ -223,13 +232,11 @@ class Starter:
         if job is None:
             return None
         call, texts = self._call(caller, asked, item, pull)
-        claiming = WorkCalled(item, Verb.CLAIM, caller.holder, pull=pull)
-        if not started(call, caller.state, caller.ports.now()).facts or forbidden(
-            claiming, caller.work()
-        ):
+        if not _decide_start(caller, call, caller.state):
             return None
         budget = budget_of(caller.holder.agent, caller.state, caller.ports.now())
-        if call.plan == item and budget.find_backoff(asked.runner, item.repo):
+        is_named = call.plan == item or is_requested_despite_base(item, caller.state)
+        if is_named and budget.find_backoff(asked.runner, item.repo):
             job = replace_struct(job, despite_base=True)
         await self._calls.decide(replace(call, digest=digest_of(secret)), *texts)
         return self._job(caller, job, secret)
@@ -284,11 +291,13 @@ class Starter:
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
         """Each start is decided on a copy of the state, so that the next one sees its use of the limits."""
         state, now, jobs = caller.state.branch(), caller.ports.now(), list[types.Job]()
-        tried = set[IssueId]()
+        tried = self._list_postponed(caller)
         while len(jobs) < self._slots(caller, asked):
-            if (item := self._choice(caller, asked).best(tried)) is None:
-                message = "" if jobs else (await self._why_nothing(caller, asked))[1]
-                return types.Preview(tuple(jobs), message)
+            if (item := self._choice(caller, asked, is_preview=True).best(tried)) is None:
+                if jobs:
+                    break
+                _, message = await self._why_nothing(caller, asked, is_preview=True)
+                return types.Preview((), message)
             tried.add(item)
             if not await self._vouched(caller, item):
                 continue
@@ -297,7 +306,7 @@ class Starter:
             if (offered := await self._offered(caller, item, pull)) is None:
                 continue
             call, _ = self._call(slot, asked, item, pull)
-            facts = started(call, state, now).facts if call.need is None else ()
+            facts = _decide_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
                     fold(state, fact, Index(state.applied + 1 + len(jobs)), now)
@@ -305,6 +314,14 @@ class Starter:
                 job = _completed(state, offered, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
+
+
+def _decide_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
+    """Return the facts that the log would add for ``call``: none if it is refused."""
+    claiming = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
+    if forbidden(claiming, caller.work()):
+        return ()
+    return started(call, state, caller.ports.now()).facts
 
 
 def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.WaitingRepository, ...]:
