@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
 
 import click
 
+from bot.cli.client.checkout import ITEM_PARAMETERS, complete_item
 from bot.cli.client.running_demo import beside_demo
 from bot.config.given import as_given
 from bot.config.installation import with_installation
@@ -130,7 +131,10 @@ def _passing(
     def run(*given: Given.args, **named: Given.kwargs) -> Result:
         context = click.get_current_context()
         demo = context.obj.choose_data_folder(context.command_path.partition(" ")[2])
-        environment = first(context.obj)
-        return command({**environment, **demo} if demo else environment, *given, **named)
+        environment = {**first(context.obj), **demo}
+        for name in ITEM_PARAMETERS:
+            if isinstance(words := named.get(name), str):
+                named[name] = complete_item(words, environment)
+        return command(environment, *given, **named)
 
     return run

@@ -67,7 +67,7 @@ _COPULA = re.compile(r"^(?:is|est) ")
 
 _NEAR = 40
 """The longest word, in code points, for which a similar one is suggested."""
-_DURATION = re.compile(
+DURATION = re.compile(
     r"(?P<count>[1-9][0-9]{0,2}) ?(?:(?P<hours>h|hours?|heures?)|(?P<days>d|days?|j|jours?)|(?:w|weeks?|semaines?))",
     re.ASCII | re.IGNORECASE,
 )
@@ -303,7 +303,7 @@ class Filling:
         """``2d``, or ``2 days`` in two words."""
         for count in (2, 1):
             words = self.words[self.at : self.at + count]
-            match = _DURATION.fullmatch(" ".join(one.text for one in words))
+            match = DURATION.fullmatch(" ".join(one.text for one in words))
             if match is not None:
                 self.at += count
                 unit = HOUR if match["hours"] else DAY if match["days"] else 7 * DAY

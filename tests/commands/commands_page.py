@@ -41,6 +41,8 @@ and scripts should use [`--json`](scripts.md). For shell completion, add
 `eval "$(ecos completion bash)"` to `~/.bashrc`;
 `ecos help completion` has the lines for zsh, fish and PowerShell.
 
+In a git checkout, `12` means that issue of its remote `upstream`, or else `origin`: `ecos status 12`.
+
 While `ecos demo` runs, commands use it and say so on standard error, unless `ECOS_DATA_DIR` or `ECOS_URL`
 is set, or `.ecos` is a server's folder. Of two demos they use the newer. After a scan that is newer
 still, `status`, `ready`, `brief`, `graph`, `plan`, `why` and `context` read the scan.

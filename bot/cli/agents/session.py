@@ -11,6 +11,7 @@ import click
 from bot.api.arguments import JsonObject
 from bot.api.operation import Tool
 from bot.cli.client import remote
+from bot.cli.client.checkout import complete_item
 from bot.cli.client.default_issue import chosen, first_master
 from bot.cli.index import LOST_ITEM, starting
 from bot.cli.operations import answer, arguments, read_text
@@ -98,6 +99,8 @@ def session_command(environment: Mapping[str, str], /, **options: Any) -> int:
     An agent sets ECOS_TOKEN, and on another machine ECOS_URL.
     """  # noqa: D301 click's mark for lines that stay as they are
     given = _typed(options)
+    if "session" in given:
+        given["session"] = complete_item(given["session"], environment)
     explains = given.keys() - {"session", "replicas"} == {"sync-strategy"}
     action = "" if explains else _action(given)
 

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 import click
 
 from bot.cli.client.ledger import opened_or_empty
+from bot.cli.client.targets import Target, target_of
 from bot.cli.init import files
 from bot.cli.init.files import Answers
 from bot.cli.init.masters import ALL, NONE, Plans
@@ -20,7 +21,6 @@ from bot.cli.output.formatting import counted, show, show_result, wants_json
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import Reader, problem_of, scan_environment
 from bot.cli.scan.session import Session
-from bot.cli.scan.targets import Target, target_of
 from bot.cli.terminal import Terminal, json_option
 from bot.config.folder import settings_in
 from bot.config.installation import remember_installation

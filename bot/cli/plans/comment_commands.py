@@ -10,13 +10,14 @@ from typing import Any
 
 import click
 
+from bot.cli.client.checkout import NUMBER, complete_item
 from bot.cli.client.ledger import app_of, opened_or_empty
 from bot.cli.index import FIRST_STEPS, LOST_ITEM
 from bot.cli.operations import exit_code
 from bot.cli.output.formatting import show
 from bot.cli.plans.drafting import Reply, docs, send, show_reply
 from bot.cli.terminal import json_option, pass_environment
-from bot.commands.arguments import Slot
+from bot.commands.arguments import DURATION, KEYWORDS, Slot
 from bot.commands.catalogue import catalogue
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_line
@@ -68,6 +69,7 @@ def _elsewhere(row: CommandSpec[Any]) -> click.Command:
 def _command(row: CommandSpec[Any]) -> click.Command:
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         has_items = bool(_ITEMS & {*row.slots})
+        words = _complete_items(environment, words, len(_ITEMS & {*row.slots}))
         line = (
             row.name,
             *(_ITEM_AND_STOP.sub(r"\1", word) if has_items else word for word in words),
@@ -94,6 +96,29 @@ def _command(row: CommandSpec[Any]) -> click.Command:
         context_settings={"ignore_unknown_options": True},
     )
     return json_option()(command)
+
+
+def _complete_items(environment: Mapping[str, str], words: Sequence[str], most: int) -> list[str]:
+    """Put the checkout's repository before the bare numbers among the first ``most`` items.
+
+    A number after an alias or an option such as ``for``, before a unit, or in the text after the items, is no item.
+    """
+    completed = [*words]
+    if not (most and any(map(NUMBER.fullmatch, words))):
+        return completed
+    with opened_or_empty(environment) as found:
+        aliases = name_lookup.grammar_of(found.state, app_of(found.state), None).aliases
+    items = 0
+    for place, word in enumerate(words):
+        before = words[place - 1].lstrip("-").casefold() if place else ""
+        is_value = before in KEYWORDS and KEYWORDS[before] not in _ITEMS
+        is_duration = DURATION.fullmatch(" ".join(words[place : place + 2]))
+        if items == most or is_value or is_duration:
+            continue
+        if before not in aliases:
+            completed[place] = complete_item(word, environment)
+        items += bool(NUMBER.fullmatch(word)) or "#" in word or "/" in word
+    return completed
 
 
 def _typed(example: str, slots: Container[Slot]) -> str:

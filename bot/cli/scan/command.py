@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 
 from bot.cli.client.ledger import Opened
+from bot.cli.client.targets import of_checkout, target_of
 from bot.cli.output.formatting import counted, show, show_result, wants_json
 from bot.cli.scan.github import RateLimited
 from bot.cli.scan.report import Data, Report
@@ -23,7 +24,6 @@ from bot.cli.scan.screen import (
     show_screen,
 )
 from bot.cli.scan.session import Session
-from bot.cli.scan.targets import of_checkout, target_of
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT
 from bot.config.settings import read_settings

@@ -5,8 +5,8 @@ from datetime import datetime
 from itertools import count
 from urllib.parse import urlsplit
 
+from bot.cli.client.targets import Target
 from bot.cli.scan.github import ReadOnly, message_of
-from bot.cli.scan.targets import Target
 from bot.config.user_token import SIGN_IN
 from bot.errors import UserMistake
 from bot.github import reader

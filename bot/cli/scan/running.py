@@ -10,13 +10,13 @@ from tempfile import TemporaryDirectory
 import click
 
 from bot.cli.client.ledger import Opened, is_served_as_user, opened
+from bot.cli.client.targets import Target
 from bot.cli.output.formatting import counted, show
 from bot.cli.scan.github import ReadOnly
 from bot.cli.scan.replica import check_folder
 from bot.cli.scan.repositories import Found, Repositories
 from bot.cli.scan.screen import progress_bar
 from bot.cli.scan.session import Session
-from bot.cli.scan.targets import Target
 from bot.cli.terminal import Terminal
 from bot.config.folder import settings_in
 from bot.config.settings import Settings

@@ -5,13 +5,13 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from itertools import filterfalse
 
+from bot.cli.client.targets import Target
 from bot.cli.scan.github import Interrupted, ReadOnly
 from bot.cli.scan.plans import PlanReader
 from bot.cli.scan.readers import learn_readers
 from bot.cli.scan.replica import scanning
 from bot.cli.scan.repositories import Found, Repositories
 from bot.cli.scan.scanner import REPOSITORIES, Scanner
-from bot.cli.scan.targets import Target
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings
 from bot.errors import UserMistake

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.cli.scan.targets import of_checkout, target_of
+from bot.cli.client.targets import of_checkout, target_of
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import Hub
 
