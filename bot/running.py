@@ -16,6 +16,7 @@ from bot.config.settings import Settings
 from bot.feature_list import register_features
 from bot.log.snapshots import Snapshots
 from bot.messaging.bus.choice import open_bus
+from bot.policy_changes import PolicyChanges
 from bot.replica import Duty
 from bot.system.clock import wall_clock
 from bot.system.files import remove_file
@@ -89,6 +90,7 @@ async def running(
         bot.messaging.start(bot.performers, settings.local_queues, sessions=bot.sessions)
         stack.push_async_callback(bot.messaging.close)
         killed = _follow(stack, bot)
+        _follow_policy(stack, bot)
         token = operator_token(settings.data_dir, shared.token if shared else None)
         front, end_requests = bot.web(token)
         tasks += (_started(stack, bot, name, work) for name, work in _essential(bot))
@@ -149,6 +151,14 @@ def _follow(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
     bot.supervisor.keep("snapshots", snapshots)
     stack.push_async_callback(end)
     return killed
+
+
+def _follow_policy(stack: AsyncExitStack, bot: Bot) -> None:
+    """Adopt the changes of the policy file, unless it is a pipe or that of a group's member."""
+    file = bot.settings.policy_file
+    if bot.group is None and file is not None and file.is_file():
+        bot.supervisor.keep("policy file", PolicyChanges(bot.replica, file))
+        stack.push_async_callback(bot.supervisor.stop, "policy file")
 
 
 def _essential(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:

@@ -54,6 +54,7 @@ class Settings:
     host: str
     port: int
     policy: Policy | None = None
+    policy_file: Path | None = None
     crews: CrewSettings | None = None
     key_variable: str = KEY
     redis_url: str | None = field(default=None, repr=False)
@@ -130,6 +131,7 @@ def read_settings(
         host="",
         port=0,
         policy=faults.of(read_policy, Path(ecosystem)) if ecosystem else None,
+        policy_file=Path(ecosystem) if ecosystem else None,
         pbft=pbft,
         poll=poll,
     )

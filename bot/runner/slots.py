@@ -1,6 +1,7 @@
 """The runner: each slot waits for an attempt, runs it, and reports it. The bot says how many slots there are."""
 
 import asyncio
+import dataclasses
 import time
 from contextlib import closing, suppress
 
@@ -11,6 +12,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED, Ending
 from bot.runner.agents.dollars import write_dollar_warning
+from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt
 from bot.runner.blame.base_watch import BaseWatch
 from bot.runner.claim import CLAIM_SECONDS
@@ -55,6 +57,13 @@ class Runner:
         self._leaving.set()
         for attempt in filter(None, self.attempts.values()):
             attempt.claim.stop(_LEFT.ending, _LEFT.detail)
+
+    def change_profile(self, profile: Profile, asked: runs.Next) -> None:
+        """Use ``profile``, and the skills and limits of ``asked``, from the next attempt on."""
+        self._parts = dataclasses.replace(self._parts, profile=profile)
+        self._asked = replace(self._asked, skills=asked.skills, limits=asked.limits)
+        self._bases.change_profile(profile)
+        self._dollar_warning = write_dollar_warning(profile)
 
     async def run(self) -> None:
         """Raises UserMistake or Misconfigured if the bot refuses the runner, once all agents have ended."""
@@ -131,6 +140,7 @@ class Runner:
     async def _attempt(self, slot: int, job: runs.Job) -> None:
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
             self._warn_of_dollar_limit()
+        profile = self._parts.profile
         attempt = self.attempts[slot] = Attempt(self._parts, slot, job, self._resize)
         self._reason, result = "", _LEFT
         try:
@@ -142,7 +152,7 @@ class Runner:
         else:
             self.faults += result.ending in NOT_STARTED
             if result.base:
-                self._bases.note_failure(result.base)
+                self._bases.note_failure(result.base, profile)
             await self._end(attempt, result)
         finally:
             self.attempts[slot] = None

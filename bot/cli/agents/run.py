@@ -16,6 +16,7 @@ from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
 from bot.cli.agents.run_request import describe_questions, request_work
 from bot.cli.agents.run_screen import print_event, screen
 from bot.cli.client import remote
+from bot.cli.client.checkout import complete_item
 from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import one_line, show, show_result
 from bot.cli.terminal import Terminal, json_option, pass_settings
@@ -32,6 +33,7 @@ from bot.runner.connection import Connection
 from bot.runner.git.workspace import Workspaces
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import Parts
+from bot.runner.profile_changes import following_profile
 from bot.runner.prompt import Entry
 from bot.runner.pulls import Pulls
 from bot.runner.slots import Runner
@@ -41,7 +43,7 @@ from bot.system.terminal import join
 NO_SANDBOX = (
     "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
     "credentials. To prevent that, wrap the profile in a container or bubblewrap:\n"
-    "https://github.com/gerivdb/ecos/blob/main/docs/profiles.md#wrap-the-agent"
+    "see docs/profiles.md#wrap-the-agent"
 )
 STOPPING = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
 FINE, FAILED, INTERRUPTED = 0, 1, 130
@@ -134,7 +136,7 @@ async def _parts(
     terminal: Terminal = click.get_current_context().obj
     deadline = read_remote(texts_of(environment)).deadline
     bot = Connection(partial(remote.address, environment), deadline)
-    settings = read_settings(environment, complete=False)
+    settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
     refuse_redirect(settings, terminal.environment)
     auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     api, folder = settings.github_api_url, folder_of(environment, options.folder)
@@ -151,19 +153,33 @@ async def _parts(
         )
 
 
-async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Next:
-    profile = parts.profile
+def _describe_runner(profile: Profile, options: Options, runner: str) -> dict[str, Any]:
+    """Return the fields of a request for work that come from the profile."""
     slots = options.slots or profile.limits.get("slots", 1)
-    request = {
+    return {
         "profile": profile.name,
         "runner": runner,
         "skills": [name for name, _ in profile.skills],
         "limits": {**profile.limits, "slots": slots},
     }
+
+
+def _change_profile(runner: Runner, options: Options, name: str, profile: Profile) -> None:
+    """Raises Misconfigured if the bot would not take the profile's limits."""
+    try:
+        request = from_plain(runs.Next, _describe_runner(profile, options, name))
+    except ValueError as error:
+        raise Misconfigured(str(error)) from None
+    runner.change_profile(profile, request)
+
+
+async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Next:
+    request = _describe_runner(parts.profile, options, runner)
     try:
         if options.plan:
-            is_plan = await parts.bot.call(IS_PLAN, from_plain(runs.IsPlan, {"item": options.plan}))
-            request["plan" if is_plan else "issue"] = options.plan
+            item = complete_item(options.plan, parts.environment)
+            is_plan = await parts.bot.call(IS_PLAN, from_plain(runs.IsPlan, {"item": item}))
+            request["plan" if is_plan else "issue"] = item
         return from_plain(runs.Next, request)
     except ValueError as error:
         raise click.UsageError(str(error)) from None
@@ -196,7 +212,8 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
             if not _has_agent_token(environment):
                 await request_work(parts, request)
             runner = Runner(parts, request, once=options.once)
-            async with screen(runner):
+            use = partial(_change_profile, runner, options, name)
+            async with screen(runner), following_profile(parts, options.profiles, use):
                 stopped = await _until_stopped(runner)
     if stopped:
         return INTERRUPTED if options.once else FINE

@@ -27,13 +27,16 @@ def policy(
         if now is not None:
             check_change(state.policy, now)
     except Misconfigured as error:
-        yield wrong("policy", f"ecos will not start with this file: {error}")
+        kept = ", and goes on with the last good one" if running else ""
+        yield wrong("policy", f"ecos will not start with this file{kept}: {error}")
     if now is not None and policy_hash(now) != state.policy_hash:
         current = now
         if grouped:
             yield warn("policy", "this file is not in force: restart most members with it")
         elif running:
-            yield warn("policy", "the file was changed since ecos started: restart ecos to use it")
+            yield warn(
+                "policy", "this file is not in force yet: if that lasts, restart ecos with it"
+            )
         yield from (
             warn("policy", f"at the next start, {loss}") for loss in losses(state.policy, now)
         )
@@ -77,7 +80,7 @@ def _owners(owners: Sequence[str], state: State, app: Registered | None) -> Iter
     logged = {account.login.casefold() for account in state.installations.values()}
     for owner in owners:
         if owner.casefold() not in logged and any(map(is_of_token, state.installations)):
-            yield warn(f"owner {owner}", "not served: check the name, and start ecos again")
+            yield warn(f"owner {owner}", "not served: check the name")
         elif owner.casefold() not in (logged if listed is None else listed):
             words = (
                 "ecos is not installed there, or suspended: install the App, or unlist the owner"

@@ -78,6 +78,11 @@ class Profile:
     folder: Path = _SHIPPED.parent
 
     @property
+    def is_shipped(self) -> bool:
+        """Whether no file of the user has it."""
+        return self.folder == _SHIPPED.parent
+
+    @property
     def wrapped(self) -> bool:
         return bool(self.wrapper or self.bubblewrap)
 
@@ -111,7 +116,7 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
 def own_profiles(environment: Mapping[str, str]) -> list[str]:
     """The names in the user's file. Raises Misconfigured."""
     profiles = load_profiles(None, environment).values()
-    return [profile.name for profile in profiles if profile.folder != _SHIPPED.parent]
+    return [profile.name for profile in profiles if not profile.is_shipped]
 
 
 def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> Profile:

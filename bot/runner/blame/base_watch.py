@@ -10,6 +10,7 @@ from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BASE
 from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.profiles import Profile
 from bot.runner.blame.base import try_base
 from bot.runner.git.base_copy import Base
 from bot.runner.git.clone import ORIGIN
@@ -24,13 +25,15 @@ FETCH_SECONDS = 5
 class _Watched:
     base: Base
     """As it failed last."""
+    profile: Profile
+    """With which it failed."""
     faults: int = 0
     """The bot's count at the last try, so that each wait that ends leads to one try."""
     fetched: float = -inf
 
 
 class BaseWatch:
-    """All slots of a runner share it. A new runner tries each base at once, since its profile may have changed."""
+    """All slots of a runner share it. A new runner tries each base at once, and again when its profile changes."""
 
     def __init__(self, parts: Parts, runner: str) -> None:
         self._parts = parts
@@ -42,12 +45,15 @@ class BaseWatch:
     def is_busy(self) -> bool:
         return self._turn.locked()
 
-    def note_failure(self, base: Base) -> None:
+    def change_profile(self, profile: Profile) -> None:
+        self._parts = replace(self._parts, profile=profile)
+
+    def note_failure(self, base: Base, profile: Profile) -> None:
         """Remember that an attempt has just seen ``base`` fail."""
-        self._watched[base.repository] = _Watched(base)
+        self._watched[base.repository] = _Watched(base, profile)
 
     async def try_again(self, waiting: Iterable[runs.WaitingRepository]) -> bool:
-        """Try each base that is due or has a new commit. Returns whether one passes now."""
+        """Try each base that is due, or has a new commit or profile. Returns whether one passes now."""
         if self.is_busy:
             return False
         has_passed = False
@@ -60,13 +66,16 @@ class BaseWatch:
         return has_passed
 
     async def _try_if_due(self, repository: runs.WaitingRepository) -> bool:
-        name = repository.name
+        name, profile = repository.name, self._parts.profile
         if name not in self._watched:
             remote = await self._parts.pulls.remote(RepoName(*name.split("/")))
-            self.note_failure(Base(name, remote, remote.default_branch, commit=""))
+            self.note_failure(Base(name, remote, remote.default_branch, commit=""), profile)
         watched = self._watched[name]
-        if time.monotonic() < watched.fetched + FETCH_SECONDS:
+        is_same_profile = profile == watched.profile
+        if is_same_profile and time.monotonic() < watched.fetched + FETCH_SECONDS:
             return False
+        if not is_same_profile:
+            watched.profile, watched.base = profile, replace(watched.base, commit="")
         watched.fetched = time.monotonic()
         base = await self._fetch_newest(watched.base)
         is_due = repository.is_due and repository.faults != watched.faults

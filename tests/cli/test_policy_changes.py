@@ -1,0 +1,61 @@
+"""A running bot adopts a changed policy file, and keeps the last good one."""
+
+import asyncio
+
+import pytest
+from structlog.testing import capture_logs
+
+from bot.system import file_changes
+from tests.cli.living import lived_in, sandbox
+
+pytestmark = pytest.mark.anyio
+GOOD = "owners: [gerivdb]\n"
+
+
+async def wait_until(condition):
+    while not condition():  # noqa: ASYNC110 nothing signals it
+        await asyncio.sleep(0.01)
+
+
+@pytest.fixture(autouse=True)
+def _quick_looks(monkeypatch):
+    monkeypatch.setattr(file_changes, "INTERVAL", 0.01)
+
+
+async def test_a_change_applies_and_a_broken_file_leaves_the_last_good_one(tmp_path):
+    file = tmp_path / "ecosystem.yml"
+    file.write_text(GOOD)
+    async with sandbox(tmp_path) as life:
+        life.environment["ECOS_ECOSYSTEM"] = str(file)
+        async with lived_in(life) as replica:
+            file.write_text(f"{GOOD}master_issues: [gerivdb/WAZAA#29]\n")
+            await wait_until(lambda: any("<!-- ecos:" in text for text in life.comments()))
+
+            for spoil, error in (
+                (lambda: file.write_text("owners: [gerivdb"), "is not valid YAML"),
+                (lambda: file.write_text(""), "the file is empty now"),
+                (file.unlink, "cannot read"),
+            ):
+                with capture_logs() as lines:
+                    spoil()
+                    await wait_until(lambda lines=lines, error=error: error in str(lines))
+                assert "the last good policy stays in force" in str(lines)
+                assert len(replica.bot.state.policy.masters) == 1
+
+            file.write_text(GOOD)
+            await wait_until(lambda: not replica.bot.state.policy.masters)
+
+
+async def test_a_file_that_is_still_being_written_is_no_change(tmp_path):
+    file = tmp_path / "file"
+    versions = iter(["a", "a", "a half", "a whole", "a whole"])
+
+    def list_files():
+        file.write_text(next(versions))
+        return [file]
+
+    changes = file_changes.follow_changes(list_files)
+    for expected in ("a", "a whole"):
+        await anext(changes)
+        assert file.read_text() == expected
+    await changes.aclose()

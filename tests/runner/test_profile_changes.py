@@ -1,0 +1,64 @@
+"""A running runner takes a changed profile, and keeps the last good one."""
+
+import asyncio
+import json
+from dataclasses import replace
+
+import pytest
+
+from bot.lab.runs.lab import PROFILE, run_lab, shop
+from bot.runner.agents.profiles import load_profile
+from bot.runner.folder import Folder
+from bot.runner.parts import Parts
+from bot.runner.profile_changes import following_profile
+from bot.system import file_changes
+
+pytestmark = pytest.mark.anyio
+
+
+async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path, monkeypatch):
+    monkeypatch.setattr(file_changes, "INTERVAL", 0.01)
+    file = tmp_path / "ecos/profiles.yml"
+    file.parent.mkdir()
+    file.write_text("claude: {command: [sh], wrapper: [env]}")
+    environment = {"XDG_CONFIG_HOME": str(tmp_path)}
+    events, used = asyncio.Queue(), []
+    parts = Parts(
+        profile=load_profile("claude", None, environment),
+        bot=None,
+        folder=Folder(tmp_path),
+        pulls=None,
+        workspaces=None,
+        environment=environment,
+        report=events.put_nowait,
+    )
+
+    async with following_profile(parts, None, used.append):
+        for text, error in (
+            ("claude: {command: [sh", "is not valid YAML"),
+            ("claude: {command: [sh], wrapper: [no-such-program]}", "no-such-program"),
+            ("claude: {command: [sh]}", "has no wrapper"),
+            ("other: {command: [sh]}", "no longer has it"),
+        ):
+            file.write_text(text)
+            notice = (await events.get()).detail
+            assert notice.startswith("The last good profile claude stays in force")
+            assert error in notice
+        file.write_text("claude: {command: [sh], wrapper: [env], test: [make]}")
+        assert "is in force" in (await events.get()).detail
+
+    assert used == [replace(parts.profile, test=(("make",),))]
+
+
+@pytest.mark.long
+async def test_a_corrected_test_command_ends_the_wait_of_a_repository(tmp_path):
+    profile = {"command": ["sh", "-c", "echo work >> work.txt"], "test": ["false"]}
+    async with run_lab(tmp_path, shop("api")) as lab:
+        lab.profiles[PROFILE] = profile
+        lab.open("api", "Add a table")
+        async with lab.runner() as runner:
+            await lab.until(lambda: "base-failed" in str(runner.events), runner)
+            corrected = {PROFILE: profile | {"test": ["true"]}}
+            (lab.folder / "profiles-1.yml").write_text(json.dumps(corrected))
+            await lab.until(lab.pulls, runner)
+        assert "shop/api no longer waits" in str(runner.events)
