@@ -3,7 +3,7 @@
 # Every permission and event is held to a reason in tests/test_tidy.py. The events of installations come
 # without being asked for, and a manifest that lists them is refused.
 name: ecos
-url: https://github.com/gerivdb/ecos
+url: https://github.com/OWNER/ecos # the address of your copy of ecos; `ecos setup` names your GitHub instead
 description: Links issues across repositories, and keeps master issues up to date.
 public: false
 hook_attributes:

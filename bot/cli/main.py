@@ -94,7 +94,7 @@ def _styled(text: str, *, fg: str | None = None, bold: bool = False, dim: bool =
 @click.group(
     "ecos",
     cls=Commands,
-    epilog="`ecos help COMMAND` explains a command. Manual: https://github.com/gerivdb/ecos/tree/main/docs",
+    epilog="`ecos help COMMAND` explains a command. The manual is docs/README.md in your copy of ecos.",
     context_settings={"max_content_width": WIDTH, "help_option_names": ["-h", "--help"]},
 )
 @click.version_option(__version__, message="ecos %(version)s")
@@ -102,7 +102,7 @@ def _styled(text: str, *, fg: str | None = None, bold: bool = False, dim: bool =
 def ecos(context: click.Context) -> None:
     """Link issues across GitHub repositories, and see what is done, blocked and ready.
 
-    Start with `ecos scan`, or try `ecos demo`. An item is REPO#12, OWNER/REPO#12 or a URL.
+    Start with `ecos scan`, or try `ecos demo`. An item is REPO#12, OWNER/REPO#12 or a URL; in a checkout, 12.
     """
     make: Callable[[], Terminal] = context.obj
     entry = ENTRIES.get(context.invoked_subcommand or "")

@@ -23,8 +23,7 @@ from bot.vocabulary import IssueRef
 
 NAME = "ecosystem.yml"
 _TEMPLATE = """\
-# yaml-language-server: $schema=https://raw.githubusercontent.com/gerivdb/ecos/main/docs/ecosystem.schema.json
-# ecos reads this file at each start. All keys: https://github.com/gerivdb/ecos/blob/main/docs/reference/configuration.md
+# A change applies when you save this file. All keys are in docs/reference/configuration.md of your copy of ecos.
 owners: {owners}
 
 # Which of their repositories ecos serves. Without names and topics: all.

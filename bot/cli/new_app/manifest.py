@@ -96,6 +96,7 @@ class NewApp:
         )
         return template | {
             "name": self.name or template["name"],
+            "url": f"{self.pages}/{quote(self.org, safe='')}",
             "public": self.public,
             "redirect_url": back,
             "callback_urls": [self.dashboard + CALLBACK],
