@@ -13,8 +13,8 @@ from starlette.responses import Response
 from bot.record.snapshots import Actor
 from bot.vocabulary import Instant
 
-LIFETIMES = {"user": 12 * 3600, "sign-in": 600, "done": 30}
-"""Seconds, for each kind of cookie."""
+LIFETIMES = {"user": 12 * 3600, "local": 12 * 3600, "sign-in": 600, "done": 30}
+"""Seconds, for each kind of cookie. ``local`` is as ``user``, but is only sent below :attr:`Cookies.prefix`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,10 +39,12 @@ class Cookies:
         self._now = now
         self._secure = secure
         self._ended: dict[str, int] = {}
+        self.prefix = f"/{hmac.digest(key, b'path prefix', 'sha256').hex()[:32]}"
+        """A secret path; see ``prefix.py``."""
 
     def name(self, kind: str) -> str:
-        """The prefix keeps other hosts of the domain from setting it."""
-        return f"{'__Host-' * self._secure}ecos-{kind}"
+        """``__Host-`` keeps other hosts of the domain from setting it. It allows no path but ``/``."""
+        return f"__Host-ecos-{kind}" if self._secure and kind != "local" else f"ecos-{kind}"
 
     def sign(self, purpose: str, text: str) -> str:
         return encoded(hmac.digest(self._key, f"{purpose} {text}".encode(), "sha256"))
@@ -61,14 +63,17 @@ class Cookies:
     def set(self, response: Response, kind: str, value: str) -> Response:
         """An empty ``value`` deletes it."""
         age = LIFETIMES[kind] if value else 0
-        response.set_cookie(self.name(kind), value, age, secure=self._secure, httponly=True)
+        path = f"{self.prefix}/" if kind == "local" else "/"
+        response.set_cookie(
+            self.name(kind), value, age, path=path, secure=self._secure, httponly=True
+        )
         return response
 
-    def of_user(self, user: Actor, visit: str) -> str:
-        return self.seal("user", visit, user.id, user.login)
+    def of_user(self, user: Actor, visit: str, kind: str = "user") -> str:
+        return self.seal(kind, visit, user.id, user.login)
 
     def visit(self, request: Request) -> Visit | None:
-        found = self.read(request, "user")
+        found = self.read(request, "local") or self.read(request, "user")
         return Visit(Actor(*found[1:]), found[0]) if found and found[0] not in self._ended else None
 
     def csrf(self, visit: str) -> str:

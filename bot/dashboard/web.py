@@ -34,6 +34,7 @@ from bot.dashboard.pages import (
     runs,
     search,
 )
+from bot.dashboard.prefix import add_prefix, needs_prefix, remove_prefix
 from bot.dashboard.render import Frame, as_html, as_json, static, version_of
 from bot.dashboard.sign_in import Provider, SignIn, own_path
 from bot.dashboard.translation import message
@@ -105,6 +106,7 @@ class Dashboard:
         if scope["type"] != "http":
             await send({"type": "websocket.close"})
             return
+        prefixed = remove_prefix(scope, self.cookies.prefix)
         http = Http(scope, receive)
         try:
             response = await self._answer(http)
@@ -117,6 +119,8 @@ class Dashboard:
             else:
                 data = {"error": advice, "back": _way_back(http, status)}
                 response = as_html("error.html", data, self._frame(http, title), status)
+        if prefixed:
+            add_prefix(response, self.cookies.prefix)
         for name, value in self._headers.items():
             response.headers.setdefault(name, value)
         await response(scope, receive, send)
@@ -160,8 +164,12 @@ class Dashboard:
             raise _SignedOut(_NEEDS_KEY)
         rest = urlencode([pair for pair in http.query_params.multi_items() if pair[0] != "key"])
         back = own_path(f"{quote(http.scope['path'])}?{rest}".removesuffix("?"))
-        visit = self.cookies.of_user(KEY_HOLDER, secrets.token_urlsafe(16))
-        return self.cookies.set(RedirectResponse(back, 303), "user", visit)
+        response, kind = RedirectResponse(back, 303), "user"
+        if needs_prefix(http):
+            kind = "local"
+            add_prefix(response, self.cookies.prefix)
+        visit = self.cookies.of_user(KEY_HOLDER, secrets.token_urlsafe(16), kind)
+        return self.cookies.set(response, kind, visit)
 
     def _signed_out(self) -> _SignedOut:
         return _SignedOut(_NEEDS_KEY if self.settings.key else _NEEDS_SIGN_IN)
@@ -218,7 +226,8 @@ class Dashboard:
             )
         if http.scope["path"] == "/sign-out":
             self.cookies.end(visit)
-            return self.cookies.set(RedirectResponse("/", 303), "user", "")
+            kind = "local" if self.cookies.read(http, "local") else "user"
+            return self.cookies.set(RedirectResponse("/", 303), kind, "")
         if action := ACTIONS.get(http.scope["path"]):
             viewer, _ = await self.viewers.of(visit.user)
             then = await action(viewer, Request(self.parts, {}, {}, form))

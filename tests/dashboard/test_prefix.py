@@ -1,0 +1,60 @@
+"""A browser's sign-in by key stays below a secret path, and a script keeps the plain routes."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from bot.config.dashboard import Open
+from bot.dashboard.web import Dashboard
+from bot.record.clients import Ending
+from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
+from tests.features.claims.runs.crew import RunHarness
+
+HERE = "http://127.0.0.1:8040"
+
+
+def visit(harness, **headers):
+    settings = replace(SETTINGS, url="", client_id="", open=Open.NO, key="printed")
+    visitor = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    visitor.client.base_url = HERE
+    del visitor.client.headers["accept"]
+    visitor.client.headers.update(headers)
+    return visitor
+
+
+def test_a_browser_works_below_the_prefix_and_gives_other_ports_no_cookie():
+    harness = RunHarness()
+    job, browser = harness.job(), visit(harness, accept="text/html,*/*")
+    runs = browser.get("/runs?key=printed").headers["location"]
+    prefix = runs.removesuffix("/runs")
+    assert "cookie" not in browser.client.build_request("GET", "http://127.0.0.1:3000/").headers
+    assert visit(harness).get(runs).status_code == 401
+    refused = browser.get("/runs")
+    assert (refused.status_code, prefix in refused.text) == (401, False)
+
+    page = browser.html(runs)
+    addresses = re.findall('(?<!keyshortcuts)="(/[^"]*)"', page)
+    assert {address.split("/")[1] for address in addresses} == {prefix[1:], "static"}
+    browser.csrf = re.findall('name="csrf" value="(.*?)"', page)[0]
+    browser.client.headers["referer"] = HERE + runs
+    stopped = browser.post(f"{prefix}/actions/stop", item=f"gerivdb/WAZAA/{job.number}")
+    assert stopped.headers["location"] == runs
+    assert harness.beat(job).stop is Ending.STOPPED
+
+    browser.post(f"{prefix}/sign-out")
+    assert browser.get(runs).status_code == 401
+
+
+@pytest.mark.long
+def test_only_a_script_gets_a_cookie_for_the_plain_routes():
+    harness = RunHarness()
+    for headers, status in (
+        ({"accept": "*/*"}, 200),
+        ({"accept": "application/json"}, 200),
+        ({"accept": "*/*", "sec-fetch-mode": "cors"}, 401),
+        ({}, 401),
+    ):
+        client = visit(harness, **headers)
+        assert client.send("GET", "/index.json?key=printed", follow_redirects=True).is_success
+        assert client.get("/runs.json").status_code == status
