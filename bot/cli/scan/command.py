@@ -2,9 +2,8 @@
 
 import asyncio
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from functools import partial
-from pathlib import Path
 
 import click
 
@@ -66,7 +65,7 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
         if problem and not (session.state.items and _worth_showing(session)):
             raise UserMistake(problem)
         with reader.opened(folder) as found:
-            _show(session, found, settings.data_dir)
+            _show(session, found, reader)
             if problem:
                 raise UserMistake(problem)
             if web:
@@ -89,10 +88,13 @@ def _worth_showing(session: Session) -> bool:
     )
 
 
-def _show(session: Session, found: Opened, folder: Path) -> None:
+def _show(session: Session, found: Opened, reader: Reader) -> None:
+    folder = reader.settings.data_dir
+    saved = session.settings.data_dir == folder
     audience = Audience(found.state, found.history.text, found.pages, now=wall_clock())
     report = Report(audience, session.repos or found.state.repositories)
-    data = report.summary()
+    with nullcontext() if saved else reader.opened(folder) as served:
+        data = report.summary(served.audience() if served else None)
     roll_ups = [report.roll_up(one) for one in session.plans]
     if as_json := wants_json():
         show_result({**report.everything(), **data, "roll_ups": roll_ups})
@@ -105,7 +107,6 @@ def _show(session: Session, found: Opened, folder: Path) -> None:
     for note in _notes(data, session):
         show_note(note, err=as_json)
     if not as_json:
-        saved = session.settings.data_dir == folder
         show_note(renamed(NEXT if saved else NOT_SAVED).format(folder), err=False)
 
 

@@ -3,8 +3,17 @@
 from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
-from bot.features.awareness.needs import describe, find_needs, list_advice, shorten
+from bot.features.awareness.needs import (
+    Entry,
+    describe,
+    find_needs,
+    list_advice,
+    list_needs,
+    shorten,
+)
+from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import signals
+from bot.features.awareness.signal import Signal
 from bot.features.claims.texts import why
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.audience import Audience
@@ -38,8 +47,8 @@ class Report:
     def __init__(self, audience: Audience, repos: Collection[RepoId]) -> None:
         self._audience, self._state, self._repos = audience, audience.state, {*repos}
 
-    def summary(self) -> Data:
-        """Plans, what needs a person, and blocked and ready work."""
+    def summary(self, served: Audience | None = None) -> Data:
+        """Return plans, what needs a person, and blocked and ready work. ``served``: the view of the user's bot."""
         state, repos = self._state, self._repos
         items = [one for one in state.items.values() if one.id.repo in repos]
         work = self._audience.work
@@ -59,7 +68,7 @@ class Report:
                 "parked": len(parked(state)),
             },
             "plans": self.plans(),
-            "attention": self._list_attention(),
+            "attention": self._list_attention(served),
             "blocked": [*map(self._waiting, blocked[:LISTED])],
             "ready": [*map(self._ranked, ready[:LISTED])],
         }
@@ -92,17 +101,39 @@ class Report:
         activity = assess_activity(item, self._audience.work)
         return self._plan(item, activity) | {"work": work, "indirect": shown.indirect}
 
-    def _list_attention(self) -> list[Data]:
+    def _list_attention(self, served: Audience | None) -> list[Data]:
         """List the lines of ``ecos brief`` about these repositories. A paused profile holds up all of them."""
-        audience = self._audience
-        found = signals(audience)
-        entries = find_needs(found, audience) + list_advice(found)
-        here = [entry for entry in entries if not entry.item or entry.item.repo in self._repos]
+        found = signals(self._audience)
+        needs = self._find_needs(found, served)
+        sources = needs | dict.fromkeys(list_advice(found), self._audience)
+        here = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
         return [
             (self._item(entry.item) if entry.item else {"item": None, "url": None})
-            | {"rule": entry.rule, "text": describe(entry, audience, more)}
+            | {"rule": entry.rule, "text": describe(entry, sources[entry], more)}
             for entry, more in shorten(here)
         ]
+
+    def _find_needs(
+        self, found: Sequence[Signal], served: Audience | None
+    ) -> dict[Entry, Audience]:
+        """Find the needs, each with the view that has it.
+
+        Only the bot knows of questions, proposals and repairs. If it is not running, only the scan knows what was
+        opened or closed since.
+        """
+        scanned = dict.fromkeys(find_needs(found, self._audience), self._audience)
+        if served is None:
+            return scanned
+        known = {
+            entry: served
+            for entry in list_needs(served)
+            if entry.item is None or self._audience.open(entry.item)
+        }
+        followed = OpenWork(served).watched
+        for entry in scanned:
+            if entry.item and not (entry.item.repo in followed and served.open(entry.item)):
+                known[entry] = self._audience
+        return known
 
     def _links(self) -> list[Link]:
         return sorted(

@@ -41,7 +41,10 @@ GROUPS: dict[str, str] = {
     Wait.REVIEW: "reviews",
     Wait.PROPOSAL: "drafts",
 }
-"""The list of the page's data in which a need is. All others are ``obstacles``."""
+"""The list of the page's data in which a need is. All others are ``obstacles``.
+
+The released fields ``signals`` and ``others`` have those too; pages show ``advice`` in their place.
+"""
 
 
 class Risk(StrEnum):
@@ -121,7 +124,8 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     ordered = (Plan(master, viewer) for master in order_plans(activities))
     plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
     found = signals(audience, viewer.habits)
-    others = brief([one for one in found if one.rule not in NEEDS])
+    advice = brief([signal for signal in found if signal.rule not in NEEDS])
+    others = brief([signal for signal in found if signal.rule not in GROUPS])
     entries = find_needs(found, audience)
     lines = shorten([entry for entry in entries if entry.item] + list_advice(found))
     threads = {one.item for one in OPEN.of(state).values()}
@@ -134,6 +138,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     return {
         "attention": [entry_row(entry, viewer, more) for entry, more in lines],
         **needs(viewer, entries),
+        "advice": [signal_row(line.signal, viewer, line.more) for line in advice],
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
         "claims": _claims(viewer),
         "masters": rows,

@@ -10,7 +10,7 @@ from bot.dashboard.cache import Cache
 from bot.dashboard.filters import Filters
 from bot.dashboard.graphs.plan import graph, with_all_items
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
-from bot.dashboard.pages.home import needs_of, with_actions
+from bot.dashboard.pages.home import GROUPS, needs_of, with_actions
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
 from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
@@ -23,7 +23,7 @@ from bot.dashboard.signals import drafts, signal_row
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import signals_of
-from bot.features.awareness.signal import NEEDS
+from bot.features.awareness.signal import NEEDS, Signal
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.wording import day
 from bot.state.repo_settings import masters
@@ -110,13 +110,10 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     if as_of:
         return data
     found = signals_of(plan.master, plan.audience, plan.viewer.habits)
-    others = [one for one in found if one.rule not in NEEDS]
     return data | {
         "needs": needs_of(plan),
-        "others": {
-            "rows": [signal_row(one, plan.viewer) for one in others[:ROWS]],
-            "more": len(others[ROWS:]),
-        },
+        "advice": _list_signals([signal for signal in found if signal.rule not in NEEDS], plan),
+        "others": _list_signals([signal for signal in found if signal.rule not in GROUPS], plan),
         "checks": plan.checks(),
         "silences": plan.silences(),
         "drafts": drafts(plan.master, plan.viewer),
@@ -125,6 +122,11 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
             "more": dict(Counter(one.rule.value for one in found[ROWS:])),
         },
     }
+
+
+def _list_signals(found: list[Signal], plan: Plan) -> Data:
+    rows = [signal_row(signal, plan.viewer) for signal in found[:ROWS]]
+    return {"rows": rows, "more": len(found) - len(rows)}
 
 
 def _view(choice: _Choice, contents: Contents, as_of: str | None) -> Data:

@@ -31,8 +31,28 @@ document.body.setAttribute("hx-ext", "morph");
 // The server's error page says what to do when a sign-in has ended or a right is gone.
 document.addEventListener("htmx:responseError", ({ detail }) => (detail.xhr.status < 500 ? location.reload() : failed()));
 
+// The tab's title counts what needs the user. Only the home page has that number, so other pages and hidden tabs ask it.
+const isHome = main().dataset.needs !== "";
+const title = isHome ? document.title.replace(/^\(\d+\) /, "") : document.title;
+const MINUTE = 60_000;
+
+function showCount(page) {
+  const count = page?.dataset.needs;
+  if (count) document.title = count === "0" ? title : `(${count}) ${title}`;
+}
+
+async function fetchCount() {
+  if (isHome && !document.hidden) return;
+  try {
+    const home = await fetch(document.querySelector(".brand").href, { headers: { "HX-Request": "true" } });
+    showCount(new DOMParser().parseFromString(await home.text(), "text/html").getElementById("main"));
+  } catch {
+    // The bot does not answer: the last count stays.
+  }
+}
+
 function refresh() {
-  htmx.ajax("GET", address, { source: main(), target: main(), select: "#main", swap: "morph" }).catch(failed);
+  htmx.ajax("GET", address, { source: main(), target: main(), select: "#main", swap: "morph" }).then(() => showCount(main()), failed);
 }
 
 function failed() {
@@ -59,3 +79,5 @@ function connect() {
 
 document.addEventListener("visibilitychange", connect);
 connect();
+setInterval(fetchCount, MINUTE);
+fetchCount();

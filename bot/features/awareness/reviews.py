@@ -4,7 +4,6 @@ from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
 from bot.features.checks.plan_order import order_of
-from bot.state.feature_tables.claims import CLAIMS, closed_by
 from bot.state.feature_tables.repairs import causes, is_agents, is_given_up, open_requests
 from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
 from bot.state.model import State
@@ -44,19 +43,12 @@ def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
     if known is None or not known.is_open_pull or pull.repo not in work.watched:
         return False
     if is_agents(pull, state):
-        if _is_in_repair(pull, state) or _waits_for_ci(pull, state):
+        if causes(pull, state) or is_given_up(pull, state) or _waits_for_ci(pull, state):
             return False
     elif known.draft and not known.author.bot:
         return False
     sent_back = any(request.reviewer for request in open_requests(pull, state))
     return not sent_back and work.model.status(pull) is not Status.ON_HOLD
-
-
-def _is_in_repair(pull: IssueId, state: State) -> bool:
-    """Tell whether it needs a repair or is getting one. An agent may push before it has finished."""
-    claims = (CLAIMS.of(state).get(item) for item in closed_by(pull, state))
-    taken = any(claim and claim.repairs and claim.pull == pull for claim in claims)
-    return taken or bool(causes(pull, state)) or is_given_up(pull, state)
 
 
 def _waits_for_ci(pull: IssueId, state: State) -> bool:

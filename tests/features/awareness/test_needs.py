@@ -1,0 +1,97 @@
+"""The list of what needs the user, and that the scan and the dashboard show the same."""
+
+import pytest
+
+from bot.cli.scan.report import Report
+from bot.features.awareness.needs import describe, list_needs
+from bot.features.claims.tools.arguments import Claim
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from bot.record.clients import Ending
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import AgentHarness
+from tests.features.claims.repairs.shift import ISSUE, NUMBER, WAZAA, Shift
+from tests.features.claims.runs.crew import PROFILE, RunHarness
+
+
+def view(harness):
+    return Audience(harness.state, harness.history.text, "https://github.com", None, harness.now)
+
+
+def list_rules(harness):
+    """Leave out the pull request with which each harness begins."""
+    entries = list_needs(view(harness))
+    return [entry.rule for entry in entries if not entry.item or entry.item.number != 30]
+
+
+def end_build(end, number=None):
+    return acts.EndWorkflow("anna", WAZAA, "build", end, number)
+
+
+def test_a_pull_request_is_not_reviewed_until_its_repair_is_done():
+    shift = Shift()
+    shift.deliver(draft=True)
+    first = list_needs(view(shift))[0]
+    french = describe(first, view(shift), language=Language.FRENCH)
+    assert french.endswith(f"attend votre relecture : https://github.com/{WAZAA}/pull/{NUMBER}")
+
+    shift.fail()
+    assert list_rules(shift) == []
+    shift.call("ada", Claim(ISSUE))
+    assert list_rules(shift) == []
+    shift.push()
+    assert list_needs(view(shift))[0].key == first.key
+
+
+@pytest.mark.parametrize(
+    ("steps", "rule"),
+    [
+        ([end_build("never_started", NUMBER)], "ci-not-started"),
+        pytest.param(
+            [end_build("failure"), end_build("failure", NUMBER)],
+            "base-fails",
+            marks=pytest.mark.long,
+        ),
+    ],
+)
+def test_a_pull_request_that_waits_for_ci_has_only_the_line_of_the_cause(steps, rule):
+    shift = Shift()
+    shift.deliver()
+    shift.do(*steps)
+    assert list_rules(shift) == [rule]
+    assert "<title>(2) Home" in Visitor(shift, "anna").html("/")
+
+
+def test_a_paused_profile_has_one_line_and_is_hidden_from_guests():
+    harness = RunHarness()
+    harness.end(harness.job(), Ending.SIGN_IN)
+    assert list_rules(harness) == ["runner"]
+
+    anna = Visitor(harness, "anna")
+    anna.post("/actions/pause", profile=PROFILE)
+    assert list_rules(harness) == ["paused"]
+    assert [row["name"] for row in anna.json("/")["profiles"]["rows"]] == [PROFILE]
+    assert anna.html("/").count("/actions/resume") == 1
+    assert Visitor(harness).json("/")["profiles"] == {"rows": [], "total": 0}
+
+    anna.post("/actions/resume", profile=PROFILE)
+    assert list_rules(harness) == []
+
+
+def test_a_scan_beside_a_bot_has_its_proposals_and_what_changed_since():
+    harness = AgentHarness()
+    scanned_first = view(harness)
+    harness.says("anna", "WAZAA#31", "Part of #29")
+    harness.says("anna", "WAZAA#29", "/ecos docs --summary")
+    served = view(harness)
+    harness.does(acts.CloseIssue, "anna", "WAZAA#30")
+    harness.act(acts.OpenPull("anna", WAZAA, "Newer", ""))
+    harness.settle()
+
+    def scan(audience):
+        lines = Report(audience, harness.state.repositories).summary(served)["attention"]
+        return {(line["rule"], line["item"].partition("/")[2]) for line in lines}
+
+    assert scan(scanned_first) == {("review", "WAZAA#30"), ("proposal", "WAZAA#29")}
+    assert scan(view(harness)) == {("review", "WAZAA#32"), ("proposal", "WAZAA#29")}
