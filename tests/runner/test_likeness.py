@@ -14,11 +14,11 @@ from bot.runner.blame.likeness import (
 )
 
 
-def describe(function, output, folder, code=1):
+def describe(function, output, folder, code=1, kind="crashed"):
     root = Path("/state", folder)
     job = launch.Job(Profile("a"), "acme/api", root, root, root / "files", root, {})
     text = f"--- the program: run {root}\n" + output.replace("HERE", str(root))
-    return function(supervise.Ending("crashed", f"exited with code {code}", text), job)
+    return function(supervise.Ending(kind, f"exited with code {code}", text), job)
 
 
 @pytest.mark.parametrize(
@@ -51,3 +51,20 @@ def test_work_shows_the_failure_of_the_base_only_with_its_lines(on_work, is_the_
     output = "FAILED HERE/test_a.py::test_leap\n1 failed, 30 passed in 0.47s"
     on_base = describe(describe_failure, output, "base")
     assert is_contained(on_base, describe(describe_failure, on_work, "12")) == is_the_bases
+
+
+def test_silent_agents_fail_alike_whatever_they_printed_before():
+    """Kilo retries a closed port without a word, and Qwen Code may report on its event loop meanwhile."""
+    outputs = ("", "Read app.py", "[perf] acp agent event loop stall: max=1429ms")
+    failures = [describe(describe_agent_failure, text, "12", kind="silent") for text in outputs]
+    assert all(is_same_error(failures[0], failure) for failure in failures)
+
+
+def test_end_of_an_acp_turn_is_not_among_the_last_words():
+    """goose ends its turn as usual after an outage."""
+    outputs = ("Network error: Could not connect", "I cannot prove this theorem")
+    outage, refusal = (
+        describe(describe_agent_failure, f"{text}\n--- turn ended: end_turn", "12")
+        for text in outputs
+    )
+    assert not is_same_error(outage, refusal)

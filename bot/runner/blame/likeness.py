@@ -12,6 +12,8 @@ _SHARE_OF_LINES = 0.8
 _ERROR_LINES = 3
 """An agent's error is among its last lines: standard output and standard error may arrive in either order."""
 _SHARE_OF_WORDS = 0.5
+_END_OF_TURN = "--- turn ended: end_turn"
+"""The runner logs this after each finished turn of ACP, whatever the agent said."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,8 +36,11 @@ def describe_failure(ended: supervise.Ending, job: launch.Job) -> Failure:
 
 def describe_agent_failure(ended: supervise.Ending, job: launch.Job) -> Failure:
     """Keep only the agent's last words, since all before them is about its task."""
+    if ended.kind == "silent":
+        return Failure(ended.detail, ())  # It has named no error.
     after_command = describe_failure(ended, job).lines[1:]
-    return Failure(ended.detail, after_command[-_ERROR_LINES:])
+    own_lines = tuple(line for line in after_command if not line.startswith(_END_OF_TURN))
+    return Failure(ended.detail, own_lines[-_ERROR_LINES:])
 
 
 def is_contained(on_base: Failure, on_work: Failure) -> bool:
