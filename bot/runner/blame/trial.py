@@ -2,7 +2,7 @@
 
 import asyncio
 import os
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
@@ -26,6 +26,12 @@ _README_TEXT = b"A scratch repository.\n"
 _AUTHOR = {"user.name": "ecos", "user.email": "ecos@localhost"}
 
 
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    ended: supervise.Ending
+    has_changes: bool
+
+
 def prepare_trial(job: launch.Job) -> launch.Job:
     """Return ``job`` with folders of its own, so that the trial touches nothing of the issue's work."""
     folder = job.folder / "trial"
@@ -36,12 +42,16 @@ def prepare_trial(job: launch.Job) -> launch.Job:
 
 async def run_trial(job: launch.Job, git: Git, progress: supervise.Progress) -> Failure | None:
     """Run the trial of :func:`prepare_trial`. Returns ``None`` if the agent changed anything, however it ended."""
+    outcome = await give_task(job, git, progress)
+    return None if outcome.has_changes else describe_agent_failure(outcome.ended, job)
+
+
+async def give_task(job: launch.Job, git: Git, progress: supervise.Progress) -> Outcome:
+    """Make the scratch repository anew, and run the agent there."""
     await supervise.end_leftovers(job)
     await _make_repository(job, git)
     ended = await supervise.run_agent(job, PROMPT, progress)
-    if await asyncio.to_thread(_has_changes, job.workspace):
-        return None
-    return describe_agent_failure(ended, job)
+    return Outcome(ended, await asyncio.to_thread(_has_changes, job.workspace))
 
 
 async def _make_repository(job: launch.Job, git: Git) -> None:
