@@ -13,7 +13,7 @@ from typing import Any
 
 import click
 
-from bot.cli.agents.client_settings import server_entry
+from bot.cli.agents.client_settings import SCHEMAS, server_entry
 from bot.cli.client import local_bot
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import json_option, pass_settings
@@ -150,6 +150,8 @@ def _configuration(client: str, url: str) -> Edit:
             text = _added(text, (key,), {"ecos": server})
         if client == "copilot" and '"id": "ecos-token"' not in json.dumps(found.get("inputs")):
             text = _added(text, ("inputs",), [_PROMPT])
+        if client in SCHEMAS and "$schema" not in found:
+            text = _added(text, (), {"$schema": SCHEMAS[client]})
         return text
 
     return Edit(path, change)

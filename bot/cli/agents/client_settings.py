@@ -7,6 +7,11 @@ from bot.config.messaging import LONGEST_REQUEST
 
 TIMEOUT = LONGEST_REQUEST + 60
 """Seconds that a client gives a call, since ``next`` may wait for minutes."""
+SCHEMAS = {
+    "kilo": "https://app.kilo.ai/config.json",
+    "opencode": "https://opencode.ai/config.json",
+}
+"""These clients rewrite a file that has no ``$schema``, which would change the repository in each session."""
 
 
 class ServerEntry(NamedTuple):

@@ -72,6 +72,8 @@ def test_clients_that_start_the_server_get_no_token_either() -> None:
         "env": address | {"ECOS_TOKEN": "$ECOS_TOKEN"},
         "timeout": 660_000,
     }
+    assert kilo.pop("$schema") == "https://app.kilo.ai/config.json"
+    assert opencode.pop("$schema") == "https://opencode.ai/config.json"
     assert kilo == {"mcp": {"ecos": local | {"environment": address}}}
     token = {"ECOS_TOKEN": "{env:ECOS_TOKEN}"}
     assert opencode == {"mcp": {"ecos": local | {"environment": address | token}}}
