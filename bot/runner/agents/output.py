@@ -132,7 +132,7 @@ class Events(Reader):
             return line
         self.has_events = True
         self._take(event)
-        words = "\n".join(_texts(event))
+        words = "\n".join(self._list_texts(event))
         if not self._is_part(event):
             return "\n".join(filter(None, (self.rest(), words))) or None
         whole, _, self._words = (self._words + words).rpartition("\n")
@@ -147,6 +147,9 @@ class Events(Reader):
 
     def _take(self, event: dict[str, Any]) -> None:
         raise NotImplementedError
+
+    def _list_texts(self, event: dict[str, Any]) -> list[str]:
+        return [*_texts(event)]
 
     def _is_part(self, event: dict[str, Any]) -> bool:
         """Whether its text is a piece of a longer one."""
@@ -199,6 +202,20 @@ class _Gemini(Events):
 
 class Updates(Events):
     """For the messages of ACP. ``acp_session.py`` sets the end."""
+
+    _tool_call: object = None
+    _shown: frozenset[str] = frozenset()
+
+    def _list_texts(self, event: dict[str, Any]) -> list[str]:
+        """Leave out what was shown for this tool call: some agents repeat all fields in each update."""
+        texts = super()._list_texts(event)
+        tool_call = at(event, "params", "update", "toolCallId")
+        if tool_call is None:
+            return texts
+        shown = self._shown if tool_call == self._tool_call else frozenset()
+        self._tool_call = tool_call
+        self._shown = frozenset(texts) or shown
+        return [text for text in dict.fromkeys(texts) if text and text not in shown]
 
     def _take(self, event: dict[str, Any]) -> None:
         update = at(event, "params", "update")

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from bot.runner.agents import log
-from bot.runner.agents.output import READERS
+from bot.runner.agents.output import READERS, Updates
 from bot.text.secrets import Secrets
 
 PRINTED = "FAILED: quota exceeded, not logged in"
@@ -102,3 +102,15 @@ def test_the_end_of_a_log_has_whole_lines_also_across_a_rotation(tmp_path: Path)
         "three\n",
         "ee\n",
     ]
+
+
+def test_fields_that_each_update_of_a_tool_repeats_are_logged_once(tmp_path: Path) -> None:
+    reader = Updates(tmp_path)
+    updates = [
+        {"toolCallId": "1", "title": "ls", "rawInput": {"command": "ls"}},
+        {"toolCallId": "1", "title": "ls"},
+        {"toolCallId": "1", "title": "ls", "content": "a.py", "rawOutput": {"output": "a.py"}},
+        {"toolCallId": "2", "title": "ls"},
+    ]
+    logged = [reader.line(json.dumps({"params": {"update": update}})) for update in updates]
+    assert logged == ["ls", None, "a.py", "ls"]
