@@ -9,9 +9,11 @@ claude:
 
 codex:
   # The settings let its commands find ecos, which a login shell drops from PATH, reach it, and see ECOS_TOKEN.
+  # Without the last one, it says "Reconnecting" for ever when the gateway is down, and so is never silent.
   command: [codex, exec, --json, --sandbox, workspace-write, -c, allow_login_shell=false,
             -c, sandbox_workspace_write.network_access=true,
-            -c, shell_environment_policy.ignore_default_excludes=true, "-"]
+            -c, shell_environment_policy.ignore_default_excludes=true,
+            -c, features.unbounded_connection_retries=false, "-"]
   output: codex
   variables: [CODEX_API_KEY, CODEX_HOME, OPENAI_API_KEY, OPENAI_BASE_URL]
 
