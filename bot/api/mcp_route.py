@@ -14,7 +14,7 @@ from starlette.types import Receive, Scope, Send
 from bot.api.http import ADVICE, Upload, catch_up, may_wait, sender, while_connected
 from bot.api.mcp_request import McpRequest, ProtocolError, read_request
 from bot.api.mcp_server import SESSION, McpServer, Peer, Reply, error_reply
-from bot.api.operation import Right, Tool
+from bot.api.operation import Right, Tool, select_for_runs
 from bot.api.operator import Operator
 from bot.api.rpc.server import SMALL, Run, has_right
 from bot.config.messaging import MCP_HOSTS, MCP_ORIGINS, McpSettings, host_in, origin_in
@@ -64,7 +64,7 @@ class McpEndpoint:
 
     @cached_property
     def _server_of_runs(self) -> McpServer:
-        return McpServer({name: tool for name, tool in self.tools.items() if tool.for_runs})
+        return McpServer(select_for_runs(self.tools))
 
     async def _answer(self, request: Request, asked: McpRequest) -> Reply:
         """Raises Refused."""

@@ -3,9 +3,9 @@
 ``bot/operations.py`` has the table. Each command of the terminal imports a part of it, so keep it quick to import.
 """
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Generic, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
 
 from msgspec import Struct
 
@@ -85,3 +85,8 @@ class Tool(Operation[Params, Result], frozen=True):
     def tool_name(self) -> str:
         """``claim`` for ``work.claim``, ``session_join`` for ``session.join``."""
         return self.name.removeprefix("work.").replace(".", "_")
+
+
+def select_for_runs(tools: Mapping[str, Tool[Any, Any]]) -> dict[str, Tool[Any, Any]]:
+    """Select the tools that the token of one issue may call."""
+    return {name: tool for name, tool in tools.items() if tool.for_runs}

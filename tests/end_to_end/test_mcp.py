@@ -168,6 +168,14 @@ async def test_a_client_uses_every_tool(tmp_path: Path, client: Any, transport: 
 
 
 @pytest.mark.long
+async def test_stdio_in_a_run_offers_only_the_tools_of_runs() -> None:
+    given = {"ECOS_URL": "http://127.0.0.1:1", "ECOS_TOKEN": "ecos_00", "ECOS_CLAIM": "1"}
+    async with python(given, None) as (listed, _):
+        names = {tool.name for tool in listed.tools}
+    assert names == {"ask", "block", "claim", "context", "discovered", "note"}
+
+
+@pytest.mark.long
 async def test_stdio_outlives_the_bot_and_needs_a_token(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as replica:

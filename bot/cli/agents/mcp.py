@@ -13,7 +13,7 @@ import structlog
 from bot.api.mcp_request import McpRequest, ProtocolError, read_request
 from bot.api.mcp_route import TOO_LARGE
 from bot.api.mcp_server import McpServer, Peer, Reply, error_reply
-from bot.api.operation import Params, Result, Tool
+from bot.api.operation import Params, Result, Tool, select_for_runs
 from bot.api.rpc.server import SMALL
 from bot.cli.client import remote
 from bot.cli.terminal import pass_environment
@@ -37,7 +37,8 @@ def mcp_command(environment: Mapping[str, str]) -> None:
         )
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
-    asyncio.run(_serve(McpServer(TOOLS), Peer(partial(_forward, environment))))
+    tools = select_for_runs(TOOLS) if remote.is_in_run(environment) else TOOLS
+    asyncio.run(_serve(McpServer(tools), Peer(partial(_forward, environment))))
 
 
 async def _serve(server: McpServer, peer: Peer) -> None:

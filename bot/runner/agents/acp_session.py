@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import os
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, cast
@@ -9,7 +10,10 @@ from typing import Any, cast
 import acp
 from acp import schema
 
+from bot.runner.agents.launch import Job
 from bot.runner.agents.output import Kind, cause_in, event_in
+from bot.system.places import find_command
+from bot.system.terminal import SECOND_NAME
 
 _SIGN_IN_REQUIRED = acp.RequestError.auth_required().code
 _ENDS: dict[str, Kind] = {"end_turn": "exited", "max_tokens": "limit", "max_turn_requests": "limit"}
@@ -29,14 +33,15 @@ class Session:
         elif (message := event_in(line)) and "id" in message:
             self._received.put_nowait(message)
 
-    async def turn(self, workspace: Path, prompt: str) -> tuple[Kind | None, str]:
+    async def turn(self, job: Job, prompt: str) -> tuple[Kind | None, str]:
         """How it ended, and words for the log. ``None``: the agent exited before it answered."""
         agent, session = acp.connect_to_agent(cast(acp.Client, self), self), None
         try:
             version = (await agent.initialize(acp.PROTOCOL_VERSION)).protocol_version
             if version != acp.PROTOCOL_VERSION:
                 return "crashed", f"it speaks ACP {version}, and ecos {acp.PROTOCOL_VERSION}"
-            session = (await agent.new_session(str(workspace))).session_id
+            created = await agent.new_session(str(job.workspace), mcp_servers=[*_list_servers(job)])
+            session = created.session_id
             answer = await agent.prompt(session, [schema.TextContentBlock(text=prompt)])
             return _ENDS.get(answer.stop_reason, "crashed"), f"turn ended: {answer.stop_reason}"
         except acp.RequestError as error:
@@ -73,6 +78,20 @@ class Session:
 
     async def close(self) -> None:
         """The caller ends the process."""
+
+
+def _list_servers(job: Job) -> list[schema.McpServerStdio]:
+    """List ecos as an MCP server, if the job has a token for it. Every agent must support a server on stdio."""
+    if "ECOS_TOKEN" not in job.variables:
+        return []
+    if Path(job.profile.command[0]).stem == "goose":
+        return []  # A server would replace all its own tools, the shell and the editor included.
+    program = SECOND_NAME
+    if not job.profile.wrapper:  # In a container it has another path.
+        folders = os.get_exec_path(job.variables_for(agent=True))
+        program = find_command(SECOND_NAME, folders) or SECOND_NAME
+    variables = [schema.EnvVariable(name=name, value=text) for name, text in job.variables.items()]
+    return [schema.McpServerStdio(name="ecos", command=program, args=["mcp"], env=variables)]
 
 
 def _cancellation(session: str) -> dict[str, Any]:

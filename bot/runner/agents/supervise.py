@@ -222,7 +222,7 @@ class _Run:
 
     async def turn(self, prompt: str) -> None:
         assert self.session
-        self._reader.end, words = await self.session.turn(self._job.workspace, prompt)
+        self._reader.end, words = await self.session.turn(self._job, prompt)
         self._show([self._reader.rest() or None, f"--- {words}"])
 
     async def _watch(self, work: "asyncio.Task[None]") -> tuple[Kind, str] | None:

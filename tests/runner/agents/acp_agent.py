@@ -19,10 +19,14 @@ class Agent:
     async def initialize(self, **_: Any) -> schema.InitializeResponse:
         return schema.InitializeResponse(protocol_version=1)
 
-    async def new_session(self, cwd: str, **_: Any) -> schema.NewSessionResponse:
+    async def new_session(
+        self, cwd: str, mcp_servers: list[Any], **_: Any
+    ) -> schema.NewSessionResponse:
         if HOW == "signed-out":
             raise acp.RequestError.auth_required()
         self._folder = Path(cwd)
+        servers = "".join(server.model_dump_json() for server in mcp_servers)
+        (self._folder / "server.json").write_text(servers, "utf-8")
         return schema.NewSessionResponse(session_id="s")
 
     async def prompt(self, prompt: list[Any], **_: Any) -> schema.PromptResponse:
