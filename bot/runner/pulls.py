@@ -23,6 +23,11 @@ class Remote(Named):
     default_branch: str
 
 
+class _Listed(Shape):
+    full_name: str
+    archived: bool = False
+
+
 class _Issue(Shape):
     state: str
     number: int
@@ -64,6 +69,13 @@ class Pulls:
         if not _same_site(self.api_url, remote.clone_url):
             raise Outage(f"cannot clone {repo}: its address is not on the host of {self.api_url}")
         return remote
+
+    async def find_last_pushed(self) -> RepoName | None:
+        """Find the user's own repository with the newest push that is not archived."""
+        call = Call(None, "GET", "/user/repos", (("affiliation", "owner"), ("sort", "pushed")))
+        listed = parsed(await self.github.send(call), list[_Listed], "your repositories")
+        names = (repository.full_name for repository in listed if not repository.archived)
+        return next((RepoName(*name.split("/")) for name in names), None)
 
     async def has_ended(self, ref: IssueRef) -> bool:
         """Whether the issue is closed, deleted or transferred. One that the token cannot see may still be open."""

@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 import click
 
+from bot.cli.agents.run_check import check_command
 from bot.cli.client import remote
 from bot.cli.client.loopback import speak
 from bot.cli.operations import arguments, exit_code
@@ -278,6 +279,7 @@ def _logged(folder: Folder, item: str) -> str:
 
 SUBCOMMANDS = (
     status_command,
+    check_command,
     logs_command,
     set_command,
     pause_command,

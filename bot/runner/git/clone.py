@@ -107,12 +107,15 @@ class Clone:
             raise GitFailed(f"its repository has no branch {base}")
         return refs
 
-    async def _fetch(self, git: Git, remote: Remote, wanted: tuple[str, ...]) -> dict[str, str]:
+    async def _create(self, git: Git) -> None:
         if not self.path.exists():
             new = self.path.with_suffix(".new")
             remove_tree(new)
             await git.at(self.folder)("init", "--bare", "--template=", new.name)
             replace_file(new, self.path)
+
+    async def _fetch(self, git: Git, remote: Remote, wanted: tuple[str, ...]) -> dict[str, str]:
+        await self._create(git)
         self._unlock("*.lock", "refs/remotes/**/*.lock", "refs/tags/**/*.lock")
         specs = (f"+refs/heads/{name}:{ORIGIN}{name}" for name in wanted)
         options = ("--quiet", "--prune", "--no-write-fetch-head")
@@ -200,6 +203,12 @@ class Clone:
         path = min(paths, key=lambda path: (path.startswith("docs/"), path))
         text = await self.git("cat-file", "blob", f"{commit}:{path}")
         return text.encode(errors="surrogateescape").decode("utf-8-sig", "replace")
+
+    async def rehearse_push(self, remote: Remote) -> None:
+        """Raise GitFailed if the token may not push. Nothing is sent: GitHub refuses before it lists its branches."""
+        await self._create(self._git)
+        no_refs = "refs/none/*:refs/none/*"
+        await self._online(self._git, remote)("push", "--dry-run", "--", remote.clone_url, no_refs)
 
     async def push(self, git: Git, record: Record, commit: str) -> None:
         """Push ``commit``, whose first parent is the tip that ``record`` knows. Raises PushRejected."""

@@ -1,0 +1,93 @@
+"""``ecos run check``: tries a profile without an issue, and says what works."""
+
+import asyncio
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import click
+
+from bot.cli.output.formatting import show, show_result
+from bot.cli.terminal import Terminal, json_option, pass_settings
+from bot.config.settings import read_settings
+from bot.config.user_token import refuse_redirect, user_auth
+from bot.errors import Misconfigured
+from bot.record.plain import to_plain
+from bot.runner.agents.profiles import Profile, load_profile
+from bot.runner.git.program import Git, check_git
+from bot.runner.github import RunnerGitHub
+from bot.runner.profile_check import Finding, check_agent, check_push
+from bot.runner.pulls import Pulls
+from bot.vocabulary import RepoName
+
+
+@click.command("check", short_help="Try a profile on a trivial task.")
+@click.argument("profile")
+@click.option(
+    "--repository",
+    metavar="OWNER/NAME",
+    help="Where the token must be able to push. By default, your own with the newest push.",
+)
+@click.option(
+    "--profiles",
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    help="Read profiles from this file, not from your configuration folder.",
+)
+@json_option()
+@pass_settings
+def check_command(
+    environment: Mapping[str, str], profile: str, repository: str | None, profiles: Path | None
+) -> int:
+    """Have the agent of PROFILE create one file in a scratch repository, and say what works.
+
+    It checks the program, its model, its tools, whether it reports a cost, and whether your token may push.
+    The model is called, which may cost money. Nothing is written on GitHub, and no bot needs to run.
+    """
+    target = None if repository is None else _read_repository(repository)
+    chosen = load_profile(profile, profiles, environment)
+    check_git()
+    show(f"Giving {chosen.name} a trivial task. This may take a few minutes.", err=True)
+    with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
+        findings = asyncio.run(_check(environment, chosen, target, Path(scratch).resolve()))
+    works = all(finding.verdict != "failed" for finding in findings)
+    lines = [line for finding in findings for line in _format_finding(finding)]
+    show_result({"ok": works, "checks": [to_plain(finding) for finding in findings]}, lines)
+    return 0 if works else 1
+
+
+def _read_repository(text: str) -> RepoName:
+    if not re.fullmatch(r"[\w-]+/[\w.-]+", text, re.ASCII):
+        raise click.BadParameter(
+            "write it with its owner, such as acme/api", param_hint="--repository"
+        )
+    return RepoName(*text.split("/"))
+
+
+async def _check(
+    environment: Mapping[str, str], profile: Profile, repository: RepoName | None, scratch: Path
+) -> list[Finding]:
+    terminal: Terminal = click.get_current_context().obj
+    # First, so that the agent cannot have changed the folder in which git gets the token.
+    push = await _check_token(environment, repository, scratch)
+    return [*await check_agent(profile, terminal.environment, scratch), push]
+
+
+async def _check_token(
+    environment: Mapping[str, str], repository: RepoName | None, scratch: Path
+) -> Finding:
+    terminal: Terminal = click.get_current_context().obj
+    settings = read_settings(environment, complete=False)
+    refuse_redirect(settings, terminal.environment)
+    try:
+        auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
+    except Misconfigured as error:
+        return Finding("push", "failed", str(error))
+    async with RunnerGitHub(settings.github_api_url, auth) as github:
+        pulls = Pulls(github, settings.github_api_url, lambda: auth.token.value)
+        return await check_push(pulls, repository, Git.of_user(terminal.environment), scratch)
+
+
+def _format_finding(finding: Finding) -> Iterator[str]:
+    yield f"{finding.verdict:<8} {finding.subject:<8} {finding.detail}"
+    yield from (f"    | {line}" for line in finding.output)

@@ -1,0 +1,84 @@
+"""``ecos run check`` says what works of a profile. The agents are shell scripts."""
+
+import asyncio
+import json
+import os
+import sys
+from dataclasses import replace
+
+import pytest
+
+from bot.lab.runs.lab import TOKEN, USER
+from bot.lab.sandbox import acts
+from bot.runner.agents.profiles import Profile
+from bot.runner.profile_check import check_agent, check_push
+from bot.vocabulary import Permission, RepoName
+
+pytestmark = pytest.mark.anyio
+long = pytest.mark.long
+WRITE = "echo ok > ecos-trial.txt"
+REPORT = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
+
+
+@pytest.mark.parametrize(
+    ("script", "verdicts", "words"),
+    [
+        (f"{WRITE}; {REPORT}", "ok ok ok ok", "$0.25"),
+        ("echo Bad Gateway", "ok failed", "Bad Gateway"),
+        pytest.param(WRITE, "ok ok ok warning", "limit its minutes", marks=long),
+        pytest.param(REPORT, "ok ok failed ok", "can call tools", marks=long),
+        pytest.param(f"{WRITE}; exit 3", "ok failed ok warning", "code 3", marks=long),
+        pytest.param("echo Not logged in >&2; exit 1", "ok failed", "Sign it in", marks=long),
+    ],
+)
+async def test_each_part_of_the_agent_gets_a_verdict(tmp_path, script, verdicts, words):
+    profile = Profile("a", ("sh", "-c", script), output="claude")
+    findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
+    assert [finding.verdict for finding in findings] == verdicts.split()
+    assert words in str(findings)
+
+
+async def test_missing_program_is_the_only_finding(tmp_path):
+    (finding,) = await check_agent(Profile("a", ("no-such-agent",)), {}, tmp_path)
+    assert (finding.subject, finding.verdict) == ("program", "failed")
+    assert "needs the program no-such-agent" in finding.detail
+
+
+@long
+async def test_token_that_may_only_read_cannot_push(machine, tmp_path):
+    world = machine.lab.stage.world
+    reader = world.store.logins["stranger"]
+    machine.lab.act(acts.SetRole(USER, RepoName("shop", "api"), "stranger", Permission.READ))
+    world.store = replace(world.store, user_tokens=world.store.user_tokens.set(TOKEN, reader))
+    git = machine.parts.workspaces.git
+
+    finding = await check_push(machine.parts.pulls, RepoName("shop", "api"), git, tmp_path)
+
+    assert finding.verdict == "failed"
+    assert "git cannot push to shop/api" in finding.detail
+
+
+@long
+@pytest.mark.parametrize(
+    ("options", "push"),
+    [
+        (["--repository", "shop/api"], ("ok", "the token may push to shop/api")),
+        ([], ("warning", "the token shows no repository of your own: name one with --repository")),
+    ],
+)
+async def test_command_checks_all_and_pushes_nothing(machine, tmp_path, options, push):
+    profiles = tmp_path / "mine.yml"
+    profiles.write_text(json.dumps({"mine": {"command": ["sh", "-c", WRITE]}}), "utf-8")
+    tips = machine.lab.stage.world.store.tips
+    process = await asyncio.create_subprocess_exec(
+        *(sys.executable, "-m", "bot", "run", "check", "mine", "--json", "--profiles", profiles),
+        *options,
+        env=machine.lab.environment(),
+        stdout=asyncio.subprocess.PIPE,
+    )
+    checks = json.loads((await process.communicate())[0])["checks"]
+
+    assert process.returncode == 0
+    assert [check["subject"] for check in checks] == ["program", "model", "tools", "cost", "push"]
+    assert (checks[-1]["verdict"], checks[-1]["detail"]) == push
+    assert machine.lab.stage.world.store.tips == tips
