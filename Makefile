@@ -24,7 +24,7 @@ export PIP_DISABLE_PIP_VERSION_CHECK := 1
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-windows test-redis redis etcd links matching related references fuzz reach clients llama bench-peers conformance-data lock clean
+.PHONY: help setup demo test types pytest test-long test-faults test-sessions test-browser test-agents test-windows test-redis redis etcd links matching related references fuzz reach clients llama bench-peers conformance-data lock clean
 .DELETE_ON_ERROR:
 
 help: ## print this list
@@ -257,6 +257,27 @@ $(CLIENTS)/mini/.installed: Makefile | $(UV)
 	  $(BIN)/python -m pip --python $(@D)/bin/python install --quiet $(MINI)
 	@touch $@
 MINI := mini-swe-agent==2.4.6 litellm==1.108.35
+
+AGENTS := $(CLIENTS)/agents
+test-agents: setup $(AGENTS)/.installed ## seven real coding agents with a scripted model, without a network; ONLY=kilo for one (2.3 GB; needs Linux on x86-64, iproute2, and micromamba or conda)
+	ECOS_LONG=1 unshare --map-root-user --net sh -c \
+	  'ip link set lo up && exec $(PYTEST) tests/runner/real_agents -k "$(ONLY)"'
+
+# Qwen Code needs Node 22, and aider a Python before 3.13.
+# No package's install script is run, so OpenCode's program is linked by hand.
+$(AGENTS)/.installed: Makefile | $(UV)
+	@[ -n "$(CONDA)" ] || { echo 'make test-agents needs micromamba, mamba or conda' >&2; exit 1; }
+	@echo 'Installing Kilo, OpenCode, Codex, Qwen Code, goose, Gemini CLI and aider into $(@D)'
+	@[ -x $(@D)/runtime/bin/npm ] || $(CONDA_CREATE) nodejs=22 python=3.12 --prefix "$(abspath $(@D))/runtime" >/dev/null
+	@PATH="$(abspath $(@D))/runtime/bin:$$PATH" npm install --silent --no-save --no-audit --no-fund --ignore-scripts --prefix $(@D) \
+	  @kilocode/cli@7.7.7 opencode-ai@1.19.5 @openai/codex@0.177.3 @qwen-code/qwen-code@0.24.4 \
+	  @aaif/goose-binary-linux-x64@0.20.2 @google/gemini-cli@0.72.0
+	@$(UV) venv --quiet --clear --python $(@D)/runtime/bin/python $(@D)/aider
+	@$(UV) pip install --quiet --system-certs --python $(@D)/aider/bin/python aider-chat==0.86.2
+	@mkdir -p $(@D)/bin
+	@ln -sf ../runtime/bin/node ../aider/bin/aider ../node_modules/opencode-linux-x64/bin/opencode \
+	  $(addprefix ../node_modules/.bin/,kilo codex qwen goose gemini) $(@D)/bin
+	@touch $@
 
 LLAMA := $(CLIENTS)/llama
 llama: $(LLAMA)/program/bin/llama-server $(LLAMA)/smollm2.gguf ## install llama.cpp and SmolLM2, which a long test uses (1.1 GB; needs micromamba or conda)

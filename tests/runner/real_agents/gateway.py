@@ -1,0 +1,222 @@
+"""A scripted model on loopback, in the formats of OpenAI (chat and responses) and of Gemini.
+
+It writes one file, leaves a note by shell and one by MCP, each if the agent offers a tool for it, and then says that it
+is done. aider has no tools, and gets the file as an edit in the answer.
+"""
+
+import json
+import re
+import uuid
+from contextlib import contextmanager
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from threading import Thread
+
+KEY = "a-key-for-the-model"
+MODEL = "scripted"
+SHELL_NOTE = "a note by shell"
+MCP_NOTE = "a note by MCP"
+READ_TOKENS = 20_000
+WRITTEN_TOKENS = 1_000
+_DONE = "I wrote the file."
+_WRITE_TOOL = r"(^|__)write(_file)?$"
+_SHELL_TOOL = r"(^|__)(bash|shell|shell_command|run_shell_command|exec_command)$"
+_ECOS_TOOL = r"ecos_+(\w+)$"
+
+
+@dataclass(frozen=True)
+class Tool:
+    name: str
+    parameters: dict
+    namespace: str | None = None
+
+
+@dataclass(frozen=True)
+class Call:
+    tool: Tool
+    arguments: dict
+
+
+def list_tools(request):
+    """List the tools that a request in any of the formats offers."""
+    offers = list(request.get("tools") or [])
+    for item in request.get("input", []):
+        offers += item.get("tools") or []
+    tools = []
+    for offer in offers:
+        namespace = offer["name"] if offer.get("type") == "namespace" else None
+        group = offer.get("functionDeclarations") or offer.get("tools")
+        for function in group or [offer.get("function", offer)]:
+            schema = function.get("parameters") or function.get("parametersJsonSchema") or {}
+            tools.append(Tool(function.get("name", ""), schema.get("properties", {}), namespace))
+    return tools
+
+
+def count_results(request):
+    """Count the tools that the agent has run so far."""
+    chat = sum(message["role"] == "tool" for message in request.get("messages", []))
+    responses = sum(item.get("type") == "function_call_output" for item in request.get("input", []))
+    parts = [part for content in request.get("contents", []) for part in content["parts"]]
+    return chat + responses + sum("functionResponse" in part for part in parts)
+
+
+def find_tool(tools, pattern):
+    return next((tool for tool in tools if re.search(pattern, tool.name)), None)
+
+
+def call_shell(shell, line):
+    known = {
+        "command": line,
+        "cmd": line,
+        "description": "A step",
+        "is_background": False,
+        "yield_time_ms": 30_000,
+    }
+    return Call(shell, {name: known[name] for name in known if name in shell.parameters})
+
+
+class Gateway(ThreadingHTTPServer):
+    """Set ``file`` to the path that the model writes, and ``item`` to the issue for its notes."""
+
+    daemon_threads = True
+    file: Path
+    item = ""
+
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.requests = []
+
+    def handle_error(self, *_):
+        """Agents hang up on requests whose answer they no longer need."""
+
+    def list_ecos_tools(self):
+        """Return the names of the tools of ecos that the agent has offered to the model."""
+        names = (tool.name for request in self.requests for tool in list_tools(request))
+        return {found[1] for name in names if (found := re.search(_ECOS_TOOL, name))}
+
+    def choose_answer(self, request):
+        """Return a text or a call."""
+        tools = list_tools(request)
+        if not tools and "SEARCH/REPLACE" in json.dumps(request):
+            edit = "<<<<<<< SEARCH\n=======\nok\n>>>>>>> REPLACE"
+            return f"{_DONE}\n\n{self.file.name}\n```\n{edit}\n```\n"
+        calls = self._plan_calls(tools)[count_results(request) :]
+        return calls[0] if calls else _DONE
+
+    def _plan_calls(self, tools):
+        shell = find_tool(tools, _SHELL_TOOL)
+        if shell is None:
+            return []
+        if write := find_tool(tools, _WRITE_TOOL):
+            path = next(name for name in write.parameters if "path" in name.lower())
+            calls = [Call(write, {path: str(self.file), "content": "ok\n"})]
+        else:
+            calls = [call_shell(shell, f"echo ok > {self.file.name}")]
+        if self.item:
+            calls.append(call_shell(shell, f"ecos note '{self.item}' '{SHELL_NOTE}'"))
+            if note := find_tool(tools, "ecos_+note$"):
+                calls.append(Call(note, {"item": self.item, "text": MCP_NOTE}))
+        return calls
+
+
+def format_gemini(answer):
+    if isinstance(answer, Call):
+        part = {"functionCall": {"name": answer.tool.name, "args": answer.arguments}}
+    else:
+        part = {"text": answer}
+    candidate = {"content": {"role": "model", "parts": [part]}, "finishReason": "STOP"}
+    usage = {"promptTokenCount": READ_TOKENS, "candidatesTokenCount": WRITTEN_TOKENS}
+    return {"candidates": [candidate], "usageMetadata": usage}
+
+
+def format_response_events(answer):
+    name = uuid.uuid4().hex
+    if isinstance(answer, Call):
+        item = {"type": "function_call", "call_id": name, "name": answer.tool.name}
+        item |= {"namespace": answer.tool.namespace, "arguments": json.dumps(answer.arguments)}
+    else:
+        content = [{"type": "output_text", "text": answer}]
+        item = {"type": "message", "role": "assistant", "id": name, "content": content}
+    return [
+        {"type": "response.created", "response": {"id": name}},
+        {"type": "response.output_item.done", "item": item},
+        {"type": "response.completed", "response": {"id": name}},
+    ]
+
+
+def format_chat(answer, *, is_stream):
+    name = uuid.uuid4().hex
+    if isinstance(answer, Call):
+        function = {"name": answer.tool.name, "arguments": json.dumps(answer.arguments)}
+        call = {"index": 0, "id": name, "type": "function", "function": function}
+        message = {"role": "assistant", "content": None, "tool_calls": [call]}
+    else:
+        message = {"role": "assistant", "content": answer}
+    reason = "tool_calls" if isinstance(answer, Call) else "stop"
+    choice = {"index": 0, "delta" if is_stream else "message": message, "finish_reason": reason}
+    return {
+        "id": name,
+        "object": "chat.completion.chunk" if is_stream else "chat.completion",
+        "created": 1,
+        "model": MODEL,
+        "choices": [choice],
+        "usage": {
+            "prompt_tokens": READ_TOKENS,
+            "completion_tokens": WRITTEN_TOKENS,
+            "total_tokens": READ_TOKENS + WRITTEN_TOKENS,
+        },
+    }
+
+
+class _Handler(BaseHTTPRequestHandler):
+    server: Gateway
+
+    def do_GET(self):
+        self._send_json({"object": "list", "data": [{"id": MODEL}], "models": []})
+
+    def do_POST(self):
+        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.requests.append(request)
+        if KEY not in str(self.headers["Authorization"] or self.headers["x-goog-api-key"]):
+            self._send_json({"detail": "Unauthorized"}, 401)
+            return
+        answer = self.server.choose_answer(request)
+        if "contents" in request and "stream" in self.path:
+            self._send_events([format_gemini(answer)])
+        elif "contents" in request:
+            self._send_json(format_gemini(answer))
+        elif "input" in request:
+            self._send_events(format_response_events(answer))
+        elif request.get("stream"):
+            self._send_events([format_chat(answer, is_stream=True)], end="data: [DONE]\n\n")
+        else:
+            self._send_json(format_chat(answer, is_stream=False))
+
+    def _send_json(self, value, status=200):
+        self._send(status, "application/json", json.dumps(value))
+
+    def _send_events(self, events, end=""):
+        text = "".join(f"data: {json.dumps(event)}\n\n" for event in events)
+        self._send(200, "text/event-stream", text + end)
+
+    def _send(self, status, content_type, text):
+        self.send_response(status)
+        self.send_header("Content-Type", content_type)
+        self.send_header("Content-Length", str(len(text.encode())))
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+    def log_message(self, *_):
+        pass
+
+
+@contextmanager
+def serve_model():
+    with Gateway() as gateway:
+        Thread(target=gateway.serve_forever).start()
+        try:
+            yield gateway
+        finally:
+            gateway.shutdown()

@@ -1,0 +1,137 @@
+"""Runs real coding agents with their shipped profiles and a scripted model. ``make test-agents`` starts it."""
+
+import json
+import os
+import shutil
+import socket
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bot.features.claims.operations import CONTEXT
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import LIST
+from bot.features.claims.tools.arguments import Context
+from bot.lab.runs.lab import PROFILE, USER
+from bot.lab.sandbox import acts
+from bot.operations import TOOLS
+from bot.runner.agents.profiles import load_profile
+from bot.runner.blame import trial
+from bot.runner.profile_check import check_agent
+from bot.runner.slots import Runner
+from bot.vocabulary import IssueRef, RepoName
+from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, serve_model
+from tests.runner.real_agents.settings import CONFIGURE
+
+PROGRAMS = Path(__file__).parents[3] / ".clients/agents/bin"
+API = RepoName("shop", "api")
+ITEM = "shop/api#1"
+HAS_ONLY_LOOPBACK = [name for _, name in socket.if_nameindex()] == ["lo"]
+
+pytestmark = [
+    pytest.mark.anyio,
+    pytest.mark.long,
+    pytest.mark.skipif(
+        not (PROGRAMS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"
+    ),
+    pytest.mark.parametrize("agent", CONFIGURE),
+]
+
+
+@pytest.fixture
+def gateway():
+    with serve_model() as gateway:
+        yield gateway
+
+
+def set_up_agent(machine, agent, url, key=KEY):
+    """Give the machine the shipped profile, and a home folder that has only the agent's settings."""
+    assert (PROGRAMS / agent).exists()
+    settings = CONFIGURE[agent](url)
+    home = machine.lab.folder / "home"
+    (home / "tmp").mkdir(parents=True)
+    for name, text in settings.files.items():
+        (home / name).parent.mkdir(parents=True, exist_ok=True)
+        (home / name).write_text(text, "utf-8")
+    environment = {
+        "PATH": f"{PROGRAMS}:{Path(shutil.which('git')).parent}:{os.defpath}",
+        "HOME": str(home),
+        "TMPDIR": str(home / "tmp"),
+        "DO_NOT_TRACK": "1",
+        "OPENAI_API_KEY": key,
+        "GEMINI_API_KEY": key,
+        **settings.shell,
+    }
+    shipped = load_profile(agent, None, {})
+    profile = replace(shipped, name=PROFILE, environment={**shipped.environment, **settings.quiet})
+    machine.parts = replace(machine.parts, profile=profile, environment=environment)
+
+
+async def run_once(machine):
+    """Run as ``ecos run --once`` does, with one attempt for the issue. Return the endings."""
+    await machine.lab.stage.rest()
+    events = []
+    request = runs.Next(PROFILE, "laptop", limits=runs.Limits(attempts=1))
+    await Runner(replace(machine.parts, report=events.append), request, once=True).run()
+    await machine.lab.stage.rest()
+    print(machine.parts.folder.issue(ITEM).log.read_text("utf-8"))
+    return [event.ending for event in events if event.ending]
+
+
+async def assert_paused_without_an_attempt(machine):
+    listing = await machine.parts.bot.call(LIST, runs.List())
+    assert listing.profiles[0].paused
+    assert [(row.attempts, row.needs) for row in listing.runs] == [(0, None)]
+    assert machine.lab.pulls() == {}
+
+
+async def test_pull_request_has_only_the_wanted_file(machine, gateway, agent):
+    machine.lab.act(acts.WriteFile(USER, API, "AGENTS.md", "The house rule is marmalade.\n"))
+    machine.lab.act(acts.WriteFile(USER, API, "app.py", "def serve_breakfast():\n    return 1\n"))
+    set_up_agent(machine, agent, gateway.url)
+    workspace = await machine.parts.workspaces.of(IssueRef(API, 1), "Add a table")
+    gateway.file = workspace.path / "table.txt"
+    gateway.item = ITEM
+
+    assert await run_once(machine) == ["pull-request"]
+
+    (pull,) = machine.lab.pulls()[ITEM]
+    clone = machine.parts.workspaces.git.at(workspace.shared.parent)
+    assert await clone("diff", "--name-only", "origin/main", pull.branch.head) == "table.txt\n"
+    sent = json.dumps(gateway.requests)
+    assert "Add a table" in sent
+    assert "marmalade" in sent or agent == "gemini"  # It reads GEMINI.md.
+    context = json.dumps(await machine.parts.bot.call(CONTEXT, Context(ITEM)))
+    assert SHELL_NOTE in context or agent == "aider"  # It runs no commands.
+    if machine.parts.profile.acp and agent != "goose":
+        assert gateway.list_ecos_tools() == {name for name in TOOLS if TOOLS[name].for_runs}
+        assert MCP_NOTE in context
+
+
+async def test_check_finds_that_all_works(machine, gateway, agent):
+    set_up_agent(machine, agent, gateway.url)
+    scratch = machine.lab.folder / "check"
+    scratch.mkdir()
+    gateway.file = scratch / "trial/work" / trial.FILE
+
+    findings = await check_agent(machine.parts.profile, machine.parts.environment, scratch)
+
+    cost = "ok" if agent in ("kilo", "opencode") else "warning"
+    assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", cost], findings
+
+
+async def test_plain_401_pauses_the_profile(machine, gateway, agent):
+    set_up_agent(machine, agent, gateway.url, key="a-key-that-has-expired")
+    await run_once(machine)
+    assert gateway.requests
+    await assert_paused_without_an_attempt(machine)
+
+
+async def test_closed_port_pauses_the_profile(machine, agent):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        set_up_agent(machine, agent, f"http://127.0.0.1:{closed.getsockname()[1]}")
+        machine.configure(silence=60)  # Some agents try again for ever, without a word.
+        await run_once(machine)
+    await assert_paused_without_an_attempt(machine)
