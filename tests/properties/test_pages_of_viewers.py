@@ -404,9 +404,10 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     ),
     "the home page counts hidden pull requests": (
         home,
-        "_reviews",
-        lambda viewer, *more, real=home._reviews: (
-            real(viewer, *more) | {"total": len(everything(viewer.audience).state.items)}
+        "needs",
+        lambda viewer, entries, real=home.needs: (
+            real(viewer, entries)
+            | {"reviews": {"rows": [], "total": len(everything(viewer.audience).state.items)}}
         ),
     ),
     "removed rights stay": (viewers, "TRUSTED", DAY),
