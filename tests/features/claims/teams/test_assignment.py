@@ -129,7 +129,7 @@ def interpreter(folder: Path, script: str) -> Path:
     ("script", "said"),
     [
         ("", "no interpreter for crews"),
-        (f'exec "{sys.executable}" -S "$@"', "install the extra"),
+        (f'exec "{sys.executable}" -S "$@"', "-m pip install"),
         ("exit 1", "without an answer"),
         ("echo hello; echo '[[0, 0]]'", "invalid"),
         ("echo '[[0, 7]]'", "invalid"),
