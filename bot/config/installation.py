@@ -51,7 +51,7 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
         record = _locate_record(environment)
         if not (_is_protected(record.parent) and _is_protected(record)):
             return None
-        folder = Path(record.read_text("utf-8-sig").strip("\r\n"))
+        folder = Path(record.read_text("utf-8-sig").strip())
         is_usable = folder.is_absolute() and is_own(folder) and settings_in(folder).is_file()
     except (OSError, ValueError):
         return None

@@ -27,6 +27,7 @@ def check_crewai(settings: CrewSettings | None) -> str | None:
     try:
         subprocess.run(  # noqa: S603 the interpreter that the settings name
             [settings.python, "-I", "-c", _FIND],
+            env=dict(settings.environment),
             stdin=subprocess.DEVNULL,
             capture_output=True,
             timeout=TIMEOUT,

@@ -180,7 +180,7 @@ def test_what_a_changed_policy_takes_away_is_told_before_the_restart(file: Path)
     file.write_text("owners: [a]\nmaster_issues: [a/b#2]\n")
     found = "\n".join(map(str, policy(state, str(file), running=True)))
 
-    assert "restart ecos to use it" in found
+    assert "this file is not in force yet" in found
     assert "`master_issues` lacks a/b#1 now: ecos deletes the roll-ups there" in found
     assert "`adopted` lacks a now" in found
     assert "`blocked_label` was 'wait'" in found
