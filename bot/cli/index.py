@@ -40,6 +40,7 @@ EVERYDAY = "Everyday commands"
 GROUPS: dict[str, tuple[Entry, ...]] = {
     EVERYDAY: (
         Entry("scan", "Find plans in repositories", "acme", "scan.command"),
+        Entry("up", "Run bot, agents and dashboard", "", "up.command"),
         Entry("status", "Show all plans, or one", "api#12", "plans"),
         Entry("brief", "Say what needs a person", "--since 7d", "plans"),
         Entry("ready", "List what can start", "api#12", TOOL),

@@ -12,6 +12,7 @@ from tempfile import TemporaryDirectory
 
 from bot.config.plain_text import unquoted
 from bot.config.values import Faults, http_address, key_file, repeated, whole_number
+from bot.config.variables import is_credential
 from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
@@ -20,6 +21,7 @@ from bot.system.places import SYSTEM_VARIABLES, interpreter_in
 from bot.vocabulary import Duration
 
 KEY_FILE = "ECOS_LLM_KEY_FILE"
+KEY_VARIABLE = "ECOS_LLM_KEY_VARIABLE"
 BUDGETS = ("ECOS_LLM_RUN_BUDGET", "ECOS_LLM_DAY_BUDGET")
 PASSED_ON = (
     *("PATH", "LANG", "LC_ALL", "SSL_CERT_FILE", "SSL_CERT_DIR"),
@@ -101,11 +103,28 @@ def _model(name: str) -> str:
     return name
 
 
-def _key(model: str, path: str, environment: Mapping[str, str]) -> str | None:
-    """The key in the file; else in the variable that the provider's own tools read, such as ``OPENAI_API_KEY``."""
-    if not path:
+def name_key_variable(model: str, environment: Mapping[str, str]) -> str:
+    """Return the variable that the user named, or else the provider's own, such as ``OPENAI_API_KEY``.
+
+    Raises Misconfigured, whose message does not repeat what may be the key itself.
+    """
+    named = environment.get(KEY_VARIABLE, "").strip()
+    if not named:
         provider = model.partition("/")[0].upper().replace("-", "_")
-        return environment.get(f"{provider}_API_KEY", "").strip() or None
+        return f"{provider}_API_KEY"
+    if not re.fullmatch(r"[A-Za-z_]\w*", named, re.ASCII):
+        raise Misconfigured(f"{KEY_VARIABLE}: write only a variable's name, such as GATEWAY_KEY")
+    if is_credential(named, environment.get(named, "")):
+        raise Misconfigured(
+            f"{KEY_VARIABLE}: a model gets no credential for GitHub or ecos: name another variable"
+        )
+    return named
+
+
+def _key(model: str, path: str, environment: Mapping[str, str]) -> str | None:
+    """The key in the file; else in its variable."""
+    if not path:
+        return unquoted(environment.get(name_key_variable(model, environment), "")).strip() or None
     words = _key_in(key_file(KEY_FILE, path, "the file with the provider's key")).split()
     if len(words) != 1:
         wrong = "holds more than one word" if words else "is empty"
@@ -123,6 +142,7 @@ def _key_in(text: str) -> str:
 def model_secrets(environment: Mapping[str, str]) -> set[str]:
     """Everything that may be the key or the password of a model, even if the settings are wrong."""
     keys = [value.strip() for name, value in environment.items() if name.endswith("_API_KEY")]
+    keys.append(unquoted(environment.get(environment.get(KEY_VARIABLE, "").strip(), "")).strip())
     path, address = (environment.get(name, "").strip() for name in (KEY_FILE, "ECOS_LLM_BASE_URL"))
     with suppress(Misconfigured):
         if os.path.isfile(path):  # noqa: PTH113 false for a key given as its path; and a pipe is read once

@@ -51,6 +51,11 @@ def address_in(folder: Path) -> Path:
     return folder / "address"
 
 
+def dashboard_address_in(folder: Path) -> Path:
+    """The address that signs the operator's browser in, while the bot runs."""
+    return folder / "dashboard.address"
+
+
 def settings_in(folder: Path) -> Path:
     """The settings that `ecos setup` wrote."""
     return folder / "ecos.env"
@@ -79,7 +84,8 @@ def private_files(folder: Path) -> list[Path]:
     """The files in ``folder`` that ecos keeps there, as far as they exist."""
     places = (ledger_in, events_in, bus_in, sessions_in, own_writes_in)
     databases = (f"{place(folder).name}*" for place in places)
-    others = (place(folder) for place in (token_in, tokens_in, address_in, settings_in))
+    files = (token_in, tokens_in, address_in, dashboard_address_in, settings_in)
+    others = (place(folder) for place in files)
     homes = (folder, *sorted(local_group_in(folder).glob("members/*")))
     found = (path for name in databases for home in homes for path in sorted(home.glob(name)))
     return [*found, *(one for one in (folder / _ID, *others) if one.exists())]

@@ -1,5 +1,6 @@
 """The environment variables and their defaults. Every command imports this, so it imports little."""
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -11,6 +12,11 @@ USER_TOKENS = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
 DATA_DIR = ".ecos"
 KEY, KEY_PATH = "ECOS_PRIVATE_KEY", "ECOS_PRIVATE_KEY_PATH"
+CREDENTIAL_NAME = re.compile(
+    r"(?:\w+_)?(?:GH|GITHUB)_(?:\w+_)?(?:TOKEN|PAT|KEY|PASSWORD|SECRET)|ECOS_\w+|SSH_AUTH_SOCK|(?:GIT|SSH)_ASKPASS",
+    re.IGNORECASE,
+)
+_TOKEN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,11 +49,13 @@ VARIABLES: tuple[Variable, ...] = (
     Variable(
         "ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"
     ),
+    Variable("ECOS_AGENT", "", "profile of the agent that `ecos up` starts, or none"),
     Variable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),
     Variable("ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"),
     Variable(
         "ECOS_LLM_KEY_FILE", "", "path of the key; without it, the provider's own variable is read"
     ),
+    Variable("ECOS_LLM_KEY_VARIABLE", "", "name of another variable that holds the key"),
     Variable(
         "ECOS_LLM_TIMEOUT", "60", "seconds for one call to the model; twice that if it reasons"
     ),
@@ -105,3 +113,8 @@ def texts_of(environment: Mapping[str, str]) -> dict[str, str]:
 def data_dir(environment: Mapping[str, str]) -> Path:
     """The one setting that commands need which only read; it needs no secret."""
     return Path(environment.get("ECOS_DATA_DIR", "").strip() or DATA_DIR)
+
+
+def is_credential(name: str, value: str) -> bool:
+    """Whether the variable gives access to GitHub or ecos."""
+    return bool(CREDENTIAL_NAME.fullmatch(name) or _TOKEN.search(value))

@@ -33,6 +33,10 @@ class _Issue(Shape):
     number: int
 
 
+class _File(Shape):
+    name: str
+
+
 class _Branch(Shape):
     ref: str
 
@@ -76,6 +80,14 @@ class Pulls:
         listed = parsed(await self.github.send(call), list[_Listed], "your repositories")
         names = (repository.full_name for repository in listed if not repository.archived)
         return next((RepoName(*name.split("/")) for name in names), None)
+
+    async def list_files(self, repo: RepoName) -> set[str]:
+        """Return the names in the root of the default branch. An empty repository has none."""
+        outcome = await self.github.send(Call(None, "GET", f"{repository_path(repo)}/contents/"))
+        answer = spoken(outcome, f"the files of {repo}")
+        if answer.status == 404:
+            return set()
+        return {file.name for file in parsed(answer, list[_File], f"the files of {repo}")}
 
     async def has_ended(self, ref: IssueRef) -> bool:
         """Whether the issue is closed, deleted or transferred. One that the token cannot see may still be open."""

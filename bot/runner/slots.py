@@ -49,6 +49,7 @@ class Runner:
         self._error: BaseException | None = None
         self._bases = BaseWatch(parts, asked.runner)
         self._still_open: set[str] = set()
+        self._untested: set[str] = set()
         self._dollar_warning = write_dollar_warning(parts.profile)
         parts.bot.changed = self._connection_changed
 
@@ -141,6 +142,7 @@ class Runner:
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
             self._warn_of_dollar_limit()
         profile = self._parts.profile
+        self._note_missing_tests(job.repository)
         attempt = self.attempts[slot] = Attempt(self._parts, slot, job, self._resize)
         self._reason, result = "", _LEFT
         try:
@@ -229,6 +231,14 @@ class Runner:
         if self._dollar_warning:
             self._notice(self._dollar_warning)
             self._dollar_warning = None
+
+    def _note_missing_tests(self, repository: str) -> None:
+        """Say once that the work in ``repository`` is not tested."""
+        if repository not in self._untested and self._parts.profile.lacks_tests(repository):
+            self._untested.add(repository)
+            self._notice(
+                f"{repository} has no test command: `ecos run tests {repository}` proposes one"
+            )
 
     def _notice(self, detail: str) -> None:
         self._parts.report(Event(event="notice", detail=detail))

@@ -19,7 +19,8 @@ from tests.cli.test_reading import spoil
 
 UNKNOWN = {"item": "gerivdb/WAZAA#999", "title": None, "status": None}
 WITHOUT_JSON = {
-    **dict.fromkeys(("serve", "executor", "worker", "sandbox"), "runs until it is stopped"),
+    **dict.fromkeys(("serve", "up", "executor", "worker", "sandbox"), "runs until it is stopped"),
+    "run tests": "asks a person; its result is a file",
     "orchestrate": "runs until it is stopped; `group status` has the result of --add and --remove",
     "mcp": "its output is a protocol",
     "completion": "prints a script",

@@ -31,7 +31,7 @@ def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> 
 
     assert told.code == 0
     lines = told.out.partition("Everyday commands:\n")[2].splitlines()
-    assert [line.split()[0] for line in lines[:2]] == ["scan", "status"]
+    assert [line.split()[0] for line in lines[:3]] == ["scan", "up", "status"]
     assert all(f"  ecos {line.split()[0]}" in line for line in lines[: lines.index("")])
     listed = {line.split()[0] for line in lines[:-1] if line.startswith("  ")}
     assert {row.name for row in catalogue.catalogue() if Place.TERMINAL in row.places} <= listed

@@ -16,7 +16,7 @@ from bot.cli.main import main
 from bot.system.garbage_collector import calm_collector
 from bot.text.templates import Texts
 from bot.vocabulary import Language
-from tests.pauses import shorten_pauses_of_uvicorn
+from tests.pauses import HASTE, hasten_bot, shorten_pauses_of_uvicorn
 
 
 def serve(address: str) -> int:
@@ -78,6 +78,8 @@ def run(
     os.umask(mask)
     os.environ.clear()
     os.environ.update(environment)
+    if HASTE in environment:
+        hasten_bot()
     return main(arguments)
 
 

@@ -101,6 +101,27 @@ def test_polling_goes_on_after_a_kill_and_answers_each_command_once(user: User) 
     assert "all intact" in user.run("log", "verify")
 
 
+def test_up_sets_up_runs_stops_and_goes_on_after_a_kill(user: User) -> None:
+    github = sandbox(user, "--no-app")
+    github.post("WAZAA/issues", title=PLAN, body=TASKS)
+    user.environment |= {"ECOS_GITHUB_API_URL": str(github.api.base_url), "GH_TOKEN": github.token}
+    answers = ("--owner", "gerivdb", "--master", "WAZAA#1", "--adopt", "--yes")
+
+    first = user.start("up", "--no-browser", *answers)
+    first.until(lambda: github.comments("WAZAA/issues/1", ROLL_UP))
+    assert first.said("Dashboard:") in user.run("up", "--no-browser")
+    first.kill()
+    second = user.start("up", "--no-browser")
+
+    page = httpx.get(
+        second.said("Dashboard:"), follow_redirects=True, trust_env=False, timeout=None
+    )
+    assert PLAN in page.text
+    assert PLAN in user.run("status")
+    assert second.stop() == 0
+    assert not (user.folder / ".ecos").exists()
+
+
 @pytest.fixture
 def served(user: User) -> tuple[GitHub, Running]:
     """A bot with an App and webhooks, the plan WAZAA#1, and the issue WAZAA#2."""

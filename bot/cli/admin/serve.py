@@ -1,7 +1,8 @@
 """``ecos serve``: runs the bot until it is stopped."""
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import AsyncIterator, Mapping
+from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 
@@ -70,6 +71,13 @@ def serve_command(
 def serve(
     environment: Mapping[str, str], file: GroupFile | PbftFile | None, shared: tuple[int, ...]
 ) -> None:
+    settings = prepare_settings(environment, file)
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        runner.run(_serve(settings, supervised(shared) if shared else None))
+
+
+def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile | None) -> Settings:
+    """Read a bot's settings and the user's token, and log what looks wrong. Raises Misconfigured."""
     pbft = file if isinstance(file, PbftFile) else None
     settings = read_settings(environment, load_key, make_folder, pbft=pbft)
     if settings.poll and file is not None:
@@ -85,26 +93,32 @@ def serve(
         log.warning(name, doubt=advice)
     for doubt in doubts(settings.policy) if settings.policy else ():
         log.warning("ECOS_ECOSYSTEM", doubt=doubt)
-    with asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(_serve(settings, supervised(shared) if shared else None))
+    return settings
 
 
 async def _serve(settings: Settings, shared: Shared | None) -> None:
     stop = stop_event()
+    async with start_bot(settings, shared) as replica:
+        click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
+        if settings.dashboard and (url := replica.dashboard):
+            key = "" if shared else replica.dashboard_key  # then this output goes into a file
+            click.echo(f"Dashboard: {addresses(settings.dashboard, url, key)}")
+        introducing = asyncio.create_task(_introduce(replica.bot))
+        try:
+            await wait_until(stop, replica)
+        finally:
+            introducing.cancel()
+
+
+@asynccontextmanager
+async def start_bot(settings: Settings, shared: Shared | None = None) -> AsyncIterator[Running]:
+    """Run the bot until the block ends. An outage that ends it after its start becomes BrokenInvariant."""
     started, adapters = False, Adapters(dashboard=shared.dashboard if shared else None)
     try:
         async with running(settings, adapters=adapters, shared=shared) as replica:
             started = True
             calm_collector()
-            click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
-            if settings.dashboard and (url := replica.dashboard):
-                key = "" if shared else replica.dashboard_key  # then this output goes into a file
-                click.echo(f"Dashboard: {addresses(settings.dashboard, url, key)}")
-            introducing = asyncio.create_task(_introduce(replica.bot))
-            try:
-                await _until(stop, replica)
-            finally:
-                introducing.cancel()
+            yield replica
     except (Outage, OSError) as error:
         if not started:
             raise
@@ -130,7 +144,7 @@ async def _introduce(bot: Bot) -> None:
         )
 
 
-async def _until(stop: asyncio.Event, replica: Running) -> None:
+async def wait_until(stop: asyncio.Event, replica: Running) -> None:
     """Return when ``stop`` is set; raise the error if the replica ends before that."""
     stopping = asyncio.create_task(stop.wait())
     broken = asyncio.create_task(replica.broken())

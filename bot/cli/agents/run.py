@@ -128,6 +128,11 @@ def _start(environment: Mapping[str, str], options: Options) -> int:
     return asyncio.run((_preview if options.dry_run else _run)(environment, options, profile))
 
 
+async def run_profile(environment: Mapping[str, str], profile: Profile) -> None:
+    """Work as ``ecos run --agent PROFILE`` does, in the running event loop, until Ctrl-C."""
+    await _run(environment, Options(**run_command.make_context("run", []).params), profile)
+
+
 @asynccontextmanager
 async def _parts(
     environment: Mapping[str, str], options: Options, profile: Profile

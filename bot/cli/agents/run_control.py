@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 import click
 
 from bot.cli.agents.run_check import check_command
+from bot.cli.agents.run_tests import tests_command
 from bot.cli.client import remote
 from bot.cli.client.loopback import speak
 from bot.cli.operations import arguments, exit_code
@@ -286,4 +287,5 @@ SUBCOMMANDS = (
     resume_command,
     retry_command,
     stop_command,
+    tests_command,
 )

@@ -15,6 +15,7 @@ from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
 from bot.cli.checkup.gates import gates
 from bot.cli.checkup.group import first_start, group
 from bot.cli.checkup.policy import check_privacy, policy
+from bot.cli.checkup.profiles import check_profiles
 from bot.cli.checkup.registration import Ask, Registered, registered
 from bot.cli.checkup.runtime import before_start, messaging, runtime
 from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
@@ -145,6 +146,7 @@ def _findings(
         return
     found = policy(state or State(), file, running=running, grouped=grouped, app=app)
     yield from _problems(found) if fault or state is None else found
+    yield from check_profiles(environment, state) if state else ()
     yield from () if fault else crews(environment, state, wall_clock())
 
 

@@ -23,7 +23,7 @@ from bot.system.private_files import is_own, make_private_folder, others_may_wri
 
 NEVER = frozenset(
     (
-        *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox", "run"),
+        *("serve", "executor", "mcp", "scan", "check", "demo", "sandbox", "run", "up"),
         *("erase", "backup", "log backup", "rebuild", "leave"),
         *("setup", "agent setup", "group init", "group add", "group remove"),
     )

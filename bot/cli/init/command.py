@@ -1,12 +1,11 @@
 """The command ``ecos init``. It writes nothing on GitHub, and no file before its last question is answered."""
 
-import sys
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 
@@ -15,9 +14,11 @@ from bot.cli.client.targets import Target, target_of
 from bot.cli.init import files
 from bot.cli.init.files import Answers
 from bot.cli.init.masters import ALL, NONE, Plans
+from bot.cli.init.options import Options, list_options
 from bot.cli.init.preview import Preview, preview
 from bot.cli.init.privacy import explain_privacy, list_organizations
 from bot.cli.output.formatting import counted, show, show_result, wants_json
+from bot.cli.output.questions import ask, has_terminal
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import Reader, problem_of, scan_environment
 from bot.cli.scan.session import Session
@@ -35,56 +36,19 @@ from bot.vocabulary import IssueRef
 
 POLICY = "ECOS_ECOSYSTEM"
 START = "serve --poll"
-Answer = TypeVar("Answer")
 
 
 @dataclass(frozen=True, slots=True)
-class Options:
-    owner: tuple[str, ...]
-    master: tuple[str, ...]
-    adopt: bool | None
-    name: tuple[str, ...]
-    topic: tuple[str, ...]
-    exclude: tuple[str, ...]
-    forks: bool
-    archived: bool
-    file: Path | None
-    replace: bool
-    yes: bool
+class Outcome:
+    """What was set up. ``result`` is for ``--json``; ``warnings`` say what a replaced policy takes back."""
 
-    @property
-    def asks(self) -> bool:
-        return not (self.yes or (self.owner and self.master and self.adopt is not None))
-
-    def selection(self) -> Selection:
-        """Raises Misconfigured."""
-        return Selection(
-            tuple(map(pattern_of, self.name)),
-            tuple(map(topic_of, self.topic)),
-            tuple(map(pattern_of, self.exclude)),
-            self.forks,
-            self.archived,
-        )
+    answers: Answers
+    file: Path
+    warnings: list[str]
+    result: dict[str, Any]
 
 
-@click.command("init")
-@click.option("--owner", multiple=True, metavar="NAME", help="Serve this user or organization.")
-@click.option("--master", multiple=True, metavar="ITEM", help="A master issue; or all, or none.")
-@click.option(
-    "--adopt/--no-adopt",
-    default=None,
-    help="Let ecos keep all roll-ups, sub-issues, dependencies and checks. --yes alone does not.",
-)
-@click.option("--name", multiple=True, metavar="PATTERN", help="Select repositories: 'api-*'.")
-@click.option("--topic", multiple=True, metavar="TOPIC", help="Select those with this topic.")
-@click.option("--exclude", multiple=True, metavar="PATTERN", help="Leave these out.")
-@click.option("--forks", is_flag=True, help="Select forks too.")
-@click.option("--archived", is_flag=True, help="Select archived repositories too.")
-@click.option(
-    "--file", type=click.Path(path_type=Path), help=f"Write the policy there, not to {files.NAME}."
-)
-@click.option("--replace", is_flag=True, help="Replace that file if it exists.")
-@click.option("--yes", is_flag=True, help="Ask nothing, and take what ecos proposes.")
+@click.command("init", params=list_options())
 @json_option()
 @click.pass_obj
 def init_command(terminal: Terminal, /, **chosen: Any) -> None:
@@ -94,8 +58,14 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
     repeated. The token comes from GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored. Nothing is written on
     GitHub before you run `ecos serve --poll`.
     """
-    options, environment = Options(**chosen), scan_environment(terminal)
-    selection, file = options.selection(), _file(options, terminal, environment)
+    outcome = set_up(terminal, Options(**chosen))
+    show_result(outcome.result, _next(outcome, terminal.environment))
+
+
+def set_up(terminal: Terminal, options: Options) -> Outcome:
+    """Scan, ask the questions, and write the policy and the settings. Raises Misconfigured, UserMistake and Outage."""
+    environment = scan_environment(terminal)
+    selection, file = _read_selection(options), _file(options, terminal, environment)
     reader = Reader.of(terminal, read_settings({**environment, POLICY: ""}, complete=False))
     reader = replace(reader, reads_collaborators=True)
     login = _login(reader, options)
@@ -106,7 +76,9 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
     with reader.folder() as folder:
         session = _of_owners(options, reader, login, lambda some: reader.scan(folder, some, wanted))
         if problem := problem_of(session):
-            raise UserMistake(f"{problem} {file} is not written yet: run `ecos init` again.")
+            raise UserMistake(
+                f"{problem} {file} is not written yet: run `ecos {options.command}` again."
+            )
         with reader.opened(folder) as ledger:
             plans = Plans(ledger, session.repos)
             show("\n".join(_scanned(session, plans)))
@@ -131,7 +103,18 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
         | paths
         | {"warnings": warnings, "privacy": privacy}
     )
-    show_result(result, _next(answers, file, terminal.environment, warnings))
+    return Outcome(answers, file, warnings, result)
+
+
+def _read_selection(options: Options) -> Selection:
+    """Raises Misconfigured."""
+    return Selection(
+        tuple(map(pattern_of, options.name)),
+        tuple(map(topic_of, options.topic)),
+        tuple(map(pattern_of, options.exclude)),
+        options.forks,
+        options.archived,
+    )
 
 
 def _file(options: Options, terminal: Terminal, environment: Mapping[str, str]) -> Path:
@@ -156,7 +139,7 @@ def _login(reader: Reader, options: Options) -> str:
         raise Misconfigured("ECOS_APP_ID is set, and `ecos init` is for your own token: unset it")
     if not reader.source:
         raise Misconfigured(f"ecos needs your token for {reader.settings.github_host}: {SIGN_IN}")
-    if options.asks and not (sys.stdin and sys.stdin.isatty()):
+    if options.asks and not has_terminal():
         raise Misconfigured(
             "There is no terminal to ask on: add --yes to take what ecos proposes, "
             "and --owner or --master to choose"
@@ -185,8 +168,11 @@ def _of_owners(
     proposed = [logins.get(owner, owner) for owner in sorted(name_lookup.owners(state))] or [login]
     if options.yes:
         return scanned(proposed)
+    if options.command == "up":  # Its five questions leave none for the owner.
+        show(f"Reading the repositories of {', '.join(proposed)}. For others, add --owner NAME.")
+        return scanned(proposed)
     question = "Whose repositories should ecos serve?"
-    return _ask(question, " ".join(proposed), lambda text: scanned(text.replace(",", " ").split()))
+    return ask(question, " ".join(proposed), lambda text: scanned(text.replace(",", " ").split()))
 
 
 def _logins(session: Session) -> tuple[str, ...]:
@@ -200,16 +186,7 @@ def _masters(options: Options, plans: Plans) -> tuple[IssueRef, ...]:
         return plans.named(options.master or [plan["item"] for plan in plans.proposed])
     places = " ".join(map(str, range(1, len(plans.proposed) + 1)))
     forms = f"rows of the list, REPO#12, {ALL} or {NONE}" if plans.listed else f"REPO#12 or {NONE}"
-    return _ask(f"\nWhich issues should get a roll-up ({forms})?", places or NONE, plans.answered)
-
-
-def _ask(question: str, proposed: str, read: Callable[[str], Answer]) -> Answer:
-    """Asks again after a mistake."""
-    while True:
-        try:
-            return read(click.prompt(question, proposed, prompt_suffix=" ", err=wants_json()))
-        except (UserMistake, Misconfigured) as mistake:
-            show(f"{mistake}.")
+    return ask(f"\nWhich issues should get a roll-up ({forms})?", places or NONE, plans.answered)
 
 
 def _scanned(session: Session, plans: Plans) -> Iterator[str]:
@@ -252,12 +229,10 @@ def _result(answers: Answers, session: Session, plans: Plans, writes: Preview) -
     }
 
 
-def _next(
-    answers: Answers, file: Path, exported: Mapping[str, str], warnings: list[str]
-) -> Iterator[str]:
-    yield f"Wrote {file}. Nothing is on GitHub yet."
-    yield from (f"At the next start, {warning}." for warning in warnings)
+def _next(outcome: Outcome, exported: Mapping[str, str]) -> Iterator[str]:
+    yield f"Wrote {outcome.file}. Nothing is on GitHub yet."
+    yield from (f"At the next start, {warning}." for warning in outcome.warnings)
     where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
     yield f"Start ecos {where}: `{this_program()} {START}`"
-    if not answers.adopted:
+    if not outcome.answers.adopted:
         yield f"To adopt it later, run `{this_program()} adopt` while it runs."

@@ -2,7 +2,7 @@
 
 import os
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
@@ -132,14 +132,29 @@ def check_place(file: Path, *, replace: bool) -> None:
         )
 
 
+def save_settings(folder: Path, saved: Mapping[str, str]) -> None:
+    """Change these lines of the settings file. Raises Misconfigured."""
+    renewed = Path(f"{settings_in(folder)}.{os.getpid()}.new")
+    try:
+        write_private(renewed, renewed_text(folder, saved))
+        replace_file(renewed, settings_in(folder))
+    except OSError as error:
+        remove_file(renewed)
+        raise Misconfigured(
+            f"{settings_in(folder)} cannot be written ({error.strerror}): mend this, and try again"
+        ) from None
+
+
+def _name_from(folder: Path, file: Path) -> str:
+    """Name a file in or beside ``folder`` by a relative path, so that the two can move together."""
+    near = {folder.resolve(): file.name, folder.resolve().parent: f"../{file.name}"}
+    return near.get(file.parent.resolve(), str(file.absolute()))
+
+
 def write(file: Path, answers: Answers, settings: Settings) -> None:
     """A link in the place of ``file`` is replaced, not followed. A full disk changes nothing. Raises Misconfigured."""
     folder, fresh = settings.data_dir, file.with_name(f"{file.name}.{os.getpid()}.new")
-    beside = folder.resolve().parent == file.parent.resolve()  # then the two can move together
-    saved = {
-        "ECOS_ECOSYSTEM": f"../{file.name}" if beside else str(file.absolute()),
-        "ECOS_POLL": "yes",
-    }
+    saved = {"ECOS_ECOSYSTEM": _name_from(folder, file), "ECOS_POLL": "yes"}
     if settings.github_api_url != GITHUB_API:
         saved["ECOS_GITHUB_API_URL"] = settings.github_api_url
     make_folder(folder)

@@ -42,6 +42,11 @@ def configure_logs(redaction: Redaction) -> None:
     )
 
 
+def hide_routine_logs() -> None:
+    """Keep only warnings and errors, for a terminal that a person reads."""
+    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING))
+
+
 def _traced(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
     """Add the delivery that a line is about, so that all lines about one webhook can be found."""
     for name in ("delivery", "cause", "key", "event"):

@@ -1,22 +1,17 @@
 """The variables that an agent, a set-up command and a test command get: a short list, and no GitHub credential."""
 
 import os
-import re
 import sysconfig
 from collections.abc import Iterable, Mapping
 
 from bot.config.installation import IN_RUN
+from bot.config.variables import CREDENTIAL_NAME, is_credential
 from bot.errors import Misconfigured
 from bot.system.places import SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.secrets import Secrets, read_secrets
 
 _CERTIFICATES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE")
 _PROXIES = ("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy")
-_NAME = re.compile(
-    r"(?:\w+_)?(?:GH|GITHUB)_(?:\w+_)?(?:TOKEN|PAT|KEY|PASSWORD|SECRET)|ECOS_\w+|SSH_AUTH_SOCK|(?:GIT|SSH)_ASKPASS",
-    re.IGNORECASE,
-)
-_TOKEN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
 FIXED = {
     IN_RUN: "1",
     "TERM": "dumb",
@@ -30,11 +25,6 @@ FIXED = {
     # As with `git -c`. GIT_CONFIG_VALUE_0 would be empty, and the shells of Windows drop empty variables.
     "GIT_CONFIG_PARAMETERS": "'credential.helper=' 'core.askPass=' 'http.extraHeader='",
 }
-
-
-def is_credential(name: str, value: str) -> bool:
-    """Whether the variable gives access to GitHub or ecos."""
-    return bool(_NAME.fullmatch(name) or _TOKEN.search(value))
 
 
 def of_machine(given: Mapping[str, str]) -> dict[str, str]:
@@ -62,4 +52,8 @@ def listed(names: Iterable[str], given: Mapping[str, str]) -> dict[str, str]:
 
 def read_credentials(given: Mapping[str, str]) -> list[str]:
     """Return the secrets in the variables of GitHub and ecos."""
-    return [*read_secrets({name: text for name, text in given.items() if _NAME.fullmatch(name)})]
+    return [
+        *read_secrets(
+            {name: text for name, text in given.items() if CREDENTIAL_NAME.fullmatch(name)}
+        )
+    ]

@@ -5,15 +5,16 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
 from bot.config.document import Entry, Mistake, Mistakes, lost_number, read_document
 from bot.config.profiles import profile_in
 from bot.config.values import quoted
+from bot.config.variables import is_credential
 from bot.errors import Misconfigured
 from bot.record.policy import AGENT_NAME
-from bot.runner.agents.environment import is_credential
 from bot.runner.agents.output import READERS
 from bot.system.places import config_folder
 
@@ -66,6 +67,8 @@ class Profile:
     test: tuple[Command, ...] = ()
     tests_first: bool = False
     repositories: Mapping[str, Steps] = field(default_factory=dict)
+    accepted: Mapping[str, Steps] = field(default_factory=dict)
+    """The proposed commands that the user has accepted, by repository."""
     skills: tuple[tuple[str, int], ...] = ()
     limits: Mapping[str, float] = field(default_factory=dict)
     silence: float = 600
@@ -87,12 +90,27 @@ class Profile:
         return bool(self.wrapper or self.bubblewrap)
 
     def setup_for(self, repository: str) -> tuple[Command, ...]:
-        own = self.repositories.get(repository.casefold(), Steps()).setup
-        return self.setup if own is None else own
+        candidates = (steps.setup for steps in self._list_steps(repository))
+        return next((setup for setup in candidates if setup is not None), ())
 
     def test_for(self, repository: str) -> tuple[Command, ...]:
-        own = self.repositories.get(repository.casefold(), Steps()).test
-        return self.test if own is None else own
+        candidates = (steps.test for steps in self._list_steps(repository))
+        return next((test for test in candidates if test is not None), ())
+
+    def lacks_tests(self, repository: str) -> bool:
+        """Whether the user has neither given it a test command, nor said that it has none."""
+        return all(steps.test is None for steps in self._list_steps(repository))
+
+    def _list_steps(self, repository: str) -> list[Steps]:
+        """List what applies, the strongest first: its name, later patterns, the profile, what was accepted."""
+        name = repository.casefold()
+        matching = [key for key in reversed([*self.repositories]) if fnmatchcase(name, key)]
+        matching.sort(key=lambda key: key != name)
+        found = [self.repositories[key] for key in matching]
+        found.append(Steps(self.setup or None, self.test or None))
+        if name in self.accepted and all(steps.test is None for steps in found):
+            found.append(self.accepted[name])
+        return found
 
 
 def users_file(environment: Mapping[str, str]) -> Path | None:
@@ -110,7 +128,22 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
     profiles = _read(_SHIPPED, {})
     if file is None and (usual := users_file(environment)) and usual.exists():
         file = usual
-    return profiles if file is None else _read(file, profiles)
+    if file is not None:
+        profiles = _read(file, profiles)
+    accepted = load_accepted(environment)
+    return {name: replace(profile, accepted=accepted) for name, profile in profiles.items()}
+
+
+def locate_accepted(environment: Mapping[str, str]) -> Path | None:
+    """Return the file of the accepted test commands. It need not exist. ``None`` without a home folder."""
+    profiles = users_file(environment)
+    return profiles and profiles.with_name("tests.yml")
+
+
+def load_accepted(environment: Mapping[str, str]) -> dict[str, Steps]:
+    """Raises Misconfigured."""
+    file = locate_accepted(environment)
+    return _repositories(read_document(file)) if file and file.exists() else {}
 
 
 def own_profiles(environment: Mapping[str, str]) -> list[str]:
@@ -241,8 +274,10 @@ def _commands(entry: Entry) -> tuple[Command, ...]:
 def _repositories(entry: Entry) -> dict[str, Steps]:
     found = {}
     for name, steps in entry.named("acme/web: {test: [npm, test]}"):
-        if not re.fullmatch(r"[\w-]+/[\w.-]+", name) or name.casefold() in found:
-            raise steps.misplaced("name each repository once, with its owner, such as acme/web")
+        if not re.fullmatch(r"[\w*?-]+/[\w.*?-]+", name) or name.casefold() in found:
+            raise steps.misplaced(
+                'name each repository once, with its owner, such as acme/web or "acme/web-*"'
+            )
         row = steps.named("{test: [npm, test]}")
         found[name.casefold()] = Steps(
             **{_known(key, one, ("setup", "test")): _commands(one) for key, one in row}

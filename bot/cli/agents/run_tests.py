@@ -1,0 +1,100 @@
+"""``ecos run tests``: proposes a test command for a repository, and saves it if the user accepts."""
+
+import asyncio
+import os
+import re
+from collections.abc import Mapping, Sequence
+
+import click
+
+from bot.cli.output.formatting import columns, show
+from bot.cli.output.questions import has_terminal
+from bot.cli.terminal import Terminal, pass_settings
+from bot.config.settings import read_settings
+from bot.config.user_token import refuse_redirect, user_auth
+from bot.errors import UserMistake
+from bot.runner.agents.profiles import Steps, load_accepted, locate_accepted
+from bot.runner.agents.usual_tests import accept_tests, propose_tests
+from bot.system.places import find_command
+from bot.system.terminal import join
+from bot.vocabulary import RepoName
+
+
+@click.command("tests", short_help="Propose a test command for a repository.")
+@click.argument("repositories", metavar="OWNER/REPO...", nargs=-1, required=True)
+@click.option("--accept", is_flag=True, help="Accept what is proposed, without a question.")
+@pass_settings
+def tests_command(
+    environment: Mapping[str, str], repositories: tuple[str, ...], accept: bool
+) -> None:
+    """Propose a test command by the files of each repository: uv, pytest, npm, cargo, go or make.
+
+    It runs only once you accept it, and only where the profile has no other.
+    """
+    accepted, file = load_accepted(environment), locate_accepted(environment)
+    names = [*dict.fromkeys(_read_name(word.casefold()) for word in repositories)]
+    for name in names:
+        if str(name) in accepted:
+            raise UserMistake(f"{name} has a test command already: change it in {file}")
+    proposals = fetch_proposals(click.get_current_context().obj, environment, names)
+    if missing := [str(name) for name in names if str(name) not in proposals]:
+        raise UserMistake(
+            f"No test command fits both the files of {', '.join(missing)} and the programs on the PATH. "
+            f"Check the name, or write a line such as `{missing[0]}: {{test: [make, check]}}` into {file}"
+        )
+    if not confirm_proposals(proposals, environment, accept=accept):
+        raise UserMistake("Nothing was saved. To accept without a question, add --accept.")
+
+
+def _read_name(word: str) -> RepoName:
+    if not re.fullmatch(r"[\w-]+/(?!\.\.?$)[\w.-]+", word, re.ASCII):
+        raise click.UsageError(f"{word!r} is no repository: write OWNER/REPO")
+    return RepoName(*word.split("/"))
+
+
+def fetch_proposals(
+    terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
+) -> dict[str, Steps]:
+    """Return a proposal for each repository that has one whose program is installed. Raises Outage."""
+    listings = asyncio.run(_list_files(terminal, environment, repositories))
+    folders = os.get_exec_path(environment)
+    proposals = {}
+    for repository, files in zip(repositories, listings, strict=True):
+        steps = propose_tests(files)
+        if steps and steps.test and find_command(steps.test[0][0], folders):
+            proposals[str(repository)] = steps
+    return proposals
+
+
+async def _list_files(
+    terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
+) -> list[set[str]]:
+    from bot.runner.github import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import
+    from bot.runner.pulls import Pulls  # noqa: PLC0415
+
+    settings = read_settings(environment, complete=False)
+    refuse_redirect(settings, terminal.environment)
+    auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run tests`")
+    async with RunnerGitHub(settings.github_api_url, auth) as github:
+        pulls = Pulls(github, settings.github_api_url, lambda: auth.token.value)
+        return await asyncio.gather(*map(pulls.list_files, repositories))
+
+
+def confirm_proposals(
+    proposals: Mapping[str, Steps], environment: Mapping[str, str], *, accept: bool = False
+) -> bool:
+    """Show them, and save them if the user accepts. Returns whether they were saved."""
+    show(
+        "These commands would test an agent's work before it is pushed. They run the repository's code."
+    )
+    rows = [(f"  {name}", _format_steps(steps)) for name, steps in proposals.items()]
+    show("\n".join(columns(rows)))
+    if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
+        return False
+    accept_tests(proposals, environment)
+    show(f"Saved in {locate_accepted(environment)}")
+    return True
+
+
+def _format_steps(steps: Steps) -> str:
+    return ", then ".join(map(join, (*(steps.setup or ()), *(steps.test or ()))))

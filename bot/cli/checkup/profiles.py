@@ -1,0 +1,33 @@
+"""Checks the user's profiles against the repositories that ecos serves."""
+
+from collections.abc import Iterator, Mapping
+from fnmatch import filter as filter_names
+
+from bot.cli.checkup.finding import Finding, warn
+from bot.errors import Misconfigured
+from bot.runner.agents.profiles import load_accepted, load_profiles, locate_accepted, users_file
+from bot.state.model import State
+
+
+def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Finding]:
+    """Warn of each name or pattern that matches no repository, since its commands would never run."""
+    try:
+        profiles = load_profiles(None, environment).values()
+        files = dict.fromkeys(load_accepted(environment), locate_accepted(environment))
+    except Misconfigured as error:
+        yield warn("profiles", str(error))
+        return
+    files |= {
+        name: users_file(environment) for profile in profiles for name in profile.repositories
+    }
+    served = [
+        str(repository.snapshot.name).casefold()
+        for repository in state.repositories.values()
+        if repository.installation is not None
+    ]
+    for pattern, file in files.items():
+        if served and not filter_names(served, pattern):
+            yield warn(
+                "profiles",
+                f"{pattern} matches no repository that ecos serves: correct it in {file}",
+            )

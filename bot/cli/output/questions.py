@@ -1,0 +1,26 @@
+"""Asks the user a question on the terminal."""
+
+import sys
+from collections.abc import Callable
+from typing import TypeVar
+
+import click
+
+from bot.cli.output.formatting import show, wants_json
+from bot.errors import Misconfigured, UserMistake
+
+Answer = TypeVar("Answer")
+
+
+def has_terminal() -> bool:
+    """Whether somebody can be asked."""
+    return bool(sys.stdin and sys.stdin.isatty())
+
+
+def ask(question: str, proposed: str, read: Callable[[str], Answer]) -> Answer:
+    """Ask until ``read`` accepts the answer."""
+    while True:
+        try:
+            return read(click.prompt(question, proposed, prompt_suffix=" ", err=wants_json()))
+        except (UserMistake, Misconfigured) as mistake:
+            show(f"{mistake}.")

@@ -1,0 +1,55 @@
+"""The command ``ecos up``. It imports each step when that begins, so that its first line comes at once."""
+
+from typing import Any
+
+import click
+
+from bot.cli.init.options import Options, list_options
+from bot.cli.output.formatting import show
+from bot.cli.terminal import Terminal
+from bot.cli.up.browser import open_running
+from bot.cli.up.place import choose_data_folder, is_hidden_by_scan, is_set_up
+from bot.config.installation import remember_installation
+from bot.config.variables import DATA_DIR
+
+
+@click.command("up", params=list_options())
+@click.option("--agent", metavar="PROFILE", help="Start this agent, from now on; or none.")
+@click.option(
+    "--model",
+    metavar="'ADDRESS NAME VARIABLE'",
+    help="Split plans with this model, from now on; or none. VARIABLE holds its key, and may be left out.",
+)
+@click.option("--no-browser", is_flag=True, help="Only print the address of the dashboard.")
+@click.pass_obj
+def up_command(
+    terminal: Terminal, /, agent: str | None, model: str | None, no_browser: bool, **chosen: Any
+) -> None:
+    """Run the bot, your coding agent and the dashboard, until Ctrl-C. If they run already, open the dashboard.
+
+    The first time, it does what `ecos init` does, and asks for an agent, a model and test commands. Each can be
+    skipped. --yes starts no agent without --agent, and accepts no test command. The token comes from GH_TOKEN,
+    GITHUB_TOKEN or `gh auth token`, and is not stored.
+    """
+    options = Options(**chosen, command="up")
+    folder = choose_data_folder(terminal.environment)
+    if is_hidden_by_scan(folder, terminal.environment):
+        show(f"Other commands in this folder still read the old scan in {DATA_DIR}: delete it.")
+    terminal.environment = {**terminal.environment, "ECOS_DATA_DIR": str(folder)}
+    if open_running(terminal.environment, in_browser=not no_browser):
+        if agent or model or options.replace:
+            show(
+                "Your options were not used: stop ecos with Ctrl-C in its terminal, and try again."
+            )
+        return
+    verb = "Starting" if is_set_up(terminal.settings()) else "Setting up"
+    show(f"{verb} ecos in {folder}")
+
+    from bot.cli.up.preparation import prepare  # noqa: PLC0415
+
+    chosen_agent = prepare(terminal, options, agent, model)
+    remember_installation(terminal.environment, folder)
+
+    from bot.cli.up.together import run_together  # noqa: PLC0415
+
+    run_together(terminal, chosen_agent, in_browser=not no_browser)

@@ -1,0 +1,67 @@
+"""The model that the user names in one line, and whether its address answers."""
+
+from collections.abc import Mapping
+
+import httpx
+
+from bot.config.crews import KEY_FILE, KEY_VARIABLE, read_crew_settings
+from bot.config.variables import texts_of
+from bot.crews.llm.providers import route
+from bot.crews.settings import EXTRACTIVE, Model
+from bot.errors import Misconfigured
+
+NONE = "none"
+EXAMPLE = "http://localhost:4000/v1 my-model GATEWAY_KEY"
+TIMEOUT_SECONDS = 10
+_CHANGE = "`ecos up --model 'ADDRESS NAME VARIABLE'`"
+
+
+def read_model(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the settings for ``ADDRESS NAME [VARIABLE]`` or ``none``. They never have the key itself.
+
+    Raises Misconfigured, whose message does not repeat the third word, which may be a key.
+    """
+    words = answer.split()
+    if [word.casefold() for word in words] == [NONE]:
+        return {"ECOS_LLM": EXTRACTIVE, "ECOS_LLM_BASE_URL": "", KEY_VARIABLE: ""}
+    if len(words) not in (2, 3) or not words[0].lower().startswith(("http://", "https://")):
+        raise Misconfigured(
+            f"Write the model's address, its name and the variable with its key, such as {EXAMPLE}; or {NONE}"
+        )
+    address, name = words[:2]
+    variable = "".join(words[2:]).removeprefix("$env:").strip("$%")
+    if variable and not environment.get(variable, "").strip():
+        raise Misconfigured(
+            "The third word names no variable that is set: put the key into a variable, and write its name"
+        )
+    settings = {
+        "ECOS_LLM": f"openai/{name}",
+        "ECOS_LLM_BASE_URL": address,
+        KEY_VARIABLE: variable,
+        KEY_FILE: "",
+    }
+    changed = {**environment, **settings}
+    read_crew_settings(texts_of(changed), changed)
+    return settings
+
+
+async def find_model_fault(model: Model, environment: Mapping[str, str]) -> str | None:
+    """Ask a gateway for its list of models, which costs nothing. Returns a line with the remedy if that fails."""
+    variable = environment.get(KEY_VARIABLE, "").strip()
+    if variable and model.key is None:
+        return "The variable with the model's key (see ECOS_LLM_KEY_VARIABLE) is empty: set it, and restart ecos."
+    if model.base_url is None or model.replay or route(model).provider != "openai":
+        return None
+    address = str(route(model).base_url).rstrip("/")
+    headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
+    try:
+        async with httpx.AsyncClient(timeout=TIMEOUT_SECONDS) as client:
+            answer = await client.get(f"{address}/models", headers=headers)
+    except (httpx.HTTPError, httpx.InvalidURL, UnicodeError):
+        return f"The model does not answer at {address}: start it, or correct the address with {_CHANGE}."
+    if answer.status_code in (401, 403):
+        return f"The model at {address} refuses the key: correct it, or name its variable with {_CHANGE}."
+    is_page = answer.headers.get("content-type", "").startswith("text/html")
+    if answer.status_code == 404 or is_page:
+        return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it with {_CHANGE}."
+    return None

@@ -1,0 +1,55 @@
+"""Prints each new entry of what needs the user, since GitHub tells nobody what was written in their name."""
+
+import asyncio
+import time
+from collections.abc import Collection
+
+from bot.app import Bot
+from bot.cli.output.formatting import one_line, unmarked, visible
+from bot.features.awareness.needs import describe, list_needs
+from bot.orchestrator.say.audience import Audience
+from bot.system.terminal import renamed
+
+LINES = 7
+"""Of entries that appear together."""
+SHORTEST_PAUSE, LONGEST_PAUSE = 0.5, 60
+"""Seconds between two looks. An entry may also appear because time has passed."""
+REST, LONGEST_REST = 10, 10
+"""A pause lasts this many times as long as the look before it, which reads every item; and at most these seconds."""
+
+
+class NeedsPrinter:
+    """A part for the bot's supervisor."""
+
+    def __init__(self, bot: Bot) -> None:
+        self.fault: str | None = None
+        self._bot = bot
+        self._known: set[str] = set()
+
+    async def run(self) -> None:
+        bot = self._bot
+        while True:
+            state, began, ports = bot.state, time.monotonic(), bot.calls.ports
+            audience = Audience(state, ports.history.text, bot.settings.github_url, now=ports.now())
+            self._known, lines = await asyncio.to_thread(describe_news, audience, self._known)
+            self.fault = None
+            for line in lines:
+                tell(f"Needs you: {line}")
+            await asyncio.sleep(min(REST * (time.monotonic() - began), LONGEST_REST))
+            while bot.state is state and time.monotonic() < began + LONGEST_PAUSE:  # noqa: ASYNC110 nothing signals it
+                await asyncio.sleep(SHORTEST_PAUSE)
+
+
+def describe_news(audience: Audience, known: Collection[str]) -> tuple[set[str], list[str]]:
+    """Return the keys of all entries, and lines for those that are not ``known``."""
+    entries = list_needs(audience)
+    new = [entry for entry in entries if entry.key not in known]
+    lines = [one_line(unmarked(describe(entry, audience))) for entry in new[:LINES]]
+    if new[LINES:]:
+        lines.append(f"{len(new[LINES:])} more, which `ecos brief --all` lists.")
+    return {entry.key for entry in entries}, lines
+
+
+def tell(line: str) -> None:
+    """Print ``line`` with the time. Only with ``print`` does it stay above the runner's table."""
+    print(f"{time.strftime('%H:%M:%S')}  {visible(renamed(line))}", flush=True)

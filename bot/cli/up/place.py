@@ -1,0 +1,71 @@
+"""Chooses the data folder of ``ecos up``."""
+
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+
+from bot.config.folder import ledger_in, settings_in, token_in
+from bot.config.installation import default_data_folder, find_installation, is_in_run
+from bot.config.programs import refuse_tracked
+from bot.config.variables import DATA_DIR, data_dir, texts_of
+from bot.errors import Misconfigured
+from bot.system.files import is_link, remove_file
+from bot.system.private_files import is_own, make_private_folder
+
+
+def choose_data_folder(environment: Mapping[str, str]) -> Path:
+    """Return the named folder, that of a bot here, the user's installation, or a new one. Raises Misconfigured."""
+    _refuse_others(environment)
+    here = Path(DATA_DIR).absolute()
+    if environment.get("ECOS_DATA_DIR", "").strip():
+        return data_dir(environment).absolute()
+    if settings_in(here).exists() or token_in(here).exists():
+        return here
+    if installation := find_installation(environment):
+        return installation
+    folder = default_data_folder(environment)
+    if ledger_in(here).exists() and not ledger_in(folder).exists():
+        return _move_scan(here, folder)
+    return folder
+
+
+def is_hidden_by_scan(folder: Path, environment: Mapping[str, str]) -> bool:
+    """Whether other commands would use a scan in the current folder, and not ``folder``."""
+    usual = data_dir(environment).absolute()
+    return usual != folder and ledger_in(usual).exists()
+
+
+def is_set_up(settings: Mapping[str, str]) -> bool:
+    """Whether there is a policy or an App, as after ``ecos init`` or ``ecos setup``."""
+    texts = texts_of(settings)
+    return bool(texts["ECOS_ECOSYSTEM"] or texts["ECOS_APP_ID"])
+
+
+def _refuse_others(environment: Mapping[str, str]) -> None:
+    """Raise Misconfigured for all but the operator: ``ecos up`` prints the address that signs the operator in."""
+    if is_in_run(environment):
+        raise Misconfigured(
+            "`ecos up` is for the operator, and not for a program that ecos started"
+        )
+    for name in ("ECOS_TOKEN", "ECOS_URL"):
+        if environment.get(name, "").strip():
+            raise Misconfigured(
+                f"{name} is set, and `ecos up` is for the operator of this machine: use a terminal without it"
+            )
+
+
+def _move_scan(scan: Path, folder: Path) -> Path:
+    """Move the data of a scan to ``folder``, and return where it is then.
+
+    If it stayed, commands in this folder would go on showing the old scan.
+    """
+    refuse_tracked(scan)
+    with suppress(OSError):  # such as on another drive
+        has_more = any(path.is_dir() for path in scan.iterdir())
+        if is_own(scan) and not is_link(scan) and not has_more:
+            make_private_folder(folder.parent)
+            if folder.exists():  # A start that failed has left it.
+                remove_file(folder / ".gitignore")
+                folder.rmdir()
+            return scan.rename(folder)
+    return scan

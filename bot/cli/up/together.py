@@ -1,0 +1,104 @@
+"""Runs bot, dashboard and runner in one process. Ctrl-C stops the runner first, since it needs the bot to end well."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping
+
+import click
+
+from bot.cli.admin.serve import prepare_settings, start_bot, wait_until
+from bot.cli.output.formatting import show
+from bot.cli.output.logs import hide_routine_logs
+from bot.cli.terminal import Terminal
+from bot.cli.up.browser import show_dashboard
+from bot.cli.up.model import find_model_fault
+from bot.cli.up.needs import NeedsPrinter, tell
+from bot.config.folder import dashboard_address_in
+from bot.config.settings import Settings
+from bot.crews.missing import check_crewai
+from bot.errors import Misconfigured, Outage, UserMistake
+from bot.running import Running
+from bot.system.event_loop import new_event_loop
+from bot.system.files import remove_file
+from bot.system.private_files import write_private
+from bot.system.signals import on_stop_signal, stop_event
+from bot.system.tasks import cancel
+from bot.system.terminal import renamed
+
+_NEEDS = "what needs you"
+_PORTS = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
+
+
+def run_together(terminal: Terminal, agent: str | None, *, in_browser: bool) -> None:
+    """Run until Ctrl-C. A port that the user has not chosen is any free one."""
+    hide_routine_logs()
+    environment = terminal.settings()
+    ports = {name: environment.get(name, "").strip() or "0" for name in _PORTS}
+    settings = prepare_settings({**environment, **ports, "ECOS_POLL": "yes"}, None)
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        runner.run(_run(terminal, settings, agent, in_browser=in_browser))
+    show(renamed("ecos has stopped. `ecos up` goes on from here."))
+
+
+async def _run(
+    terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool
+) -> None:
+    stop = stop_event()
+    address_file = dashboard_address_in(settings.data_dir)
+    async with start_bot(settings) as replica:
+        address = _format_sign_in(replica)
+        write_private(address_file, f"{address}\n")
+        show_dashboard(address, in_browser=in_browser)
+        show("ecos runs until you press Ctrl-C.")
+        supervisor = replica.bot.supervisor
+        supervisor.keep(_NEEDS, NeedsPrinter(replica.bot))
+        tasks = [
+            asyncio.create_task(_check_model(terminal, settings)),
+            supervisor.start("runner", _run_agent(terminal.settings(), agent, stop)),
+        ]
+        try:
+            await wait_until(stop, replica)
+        finally:
+            remove_file(address_file)
+            await supervisor.stop(_NEEDS)
+            await cancel(*tasks, again=10)
+
+
+def _format_sign_in(replica: Running) -> str:
+    key = replica.dashboard_key
+    return f"{replica.dashboard}/?key={key}" if key else str(replica.dashboard)
+
+
+async def _check_model(terminal: Terminal, settings: Settings) -> None:
+    if settings.crews and (
+        fault := await find_model_fault(settings.crews.model, terminal.settings())
+    ):
+        tell(terminal.redaction(fault))
+    if missing := await asyncio.to_thread(check_crewai, settings.crews):
+        tell(missing)
+
+
+async def _run_agent(
+    environment: Mapping[str, str], agent: str | None, stop: asyncio.Event
+) -> None:
+    """Run the runner, which takes over Ctrl-C, and then set ``stop``. If it cannot run, the bot goes on without it."""
+    if agent is None:
+        show(renamed("No agent works on issues. `ecos up --agent PROFILE` starts one."))
+    else:
+        run_with_limit = await asyncio.to_thread(_import_runner)
+        try:
+            await run_with_limit(environment, agent)
+        except (Misconfigured, UserMistake, Outage) as error:
+            on_stop_signal(stop.set)
+            show(renamed(f"No agent works until you restart `ecos up`: {error}"), err=True)
+        except click.Abort:  # a second Ctrl-C
+            stop.set()
+        else:
+            stop.set()
+    await stop.wait()
+
+
+def _import_runner() -> Callable[[Mapping[str, str], str], Awaitable[None]]:
+    """For a thread: this takes long, and the dashboard must answer meanwhile."""
+    from bot.cli.up.runner import run_with_limit  # noqa: PLC0415
+
+    return run_with_limit

@@ -1,0 +1,154 @@
+"""A user with an empty home and a personal token, whose ``ecos`` is a process, and GitHub simulated in the test."""
+
+import asyncio
+import os
+import shutil
+import signal
+import sys
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+import pytest
+from immutables import Map
+
+from bot.lab.runs import agent
+from bot.lab.runs.git_server import GitServer, serve_git
+from bot.lab.runs.scripts import Scripts
+from bot.lab.sandbox import acts, shell
+from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository
+from bot.lab.sandbox.stories.seed import Identity, seed
+from bot.lab.sandbox.stories.story import Story
+from bot.lab.sandbox.world import World
+from bot.system.clock import wall_clock
+from bot.system.files import write_script
+from bot.vocabulary import RepoName, Visibility
+from tests.end_to_end.process import begin, ecos
+from tests.pauses import HASTE
+
+USER = "noor"
+TOKEN = "ghp_" + "laptop".ljust(36, "0")
+AGENT = "claude"
+"""A shipped profile. The only program of that name on the laptop's PATH is the scripted agent."""
+
+
+@dataclass
+class Up:
+    """A process of ``ecos up``, and all that it has printed."""
+
+    process: asyncio.subprocess.Process
+    output: str = ""
+
+    async def read(self, stream):
+        while chunk := await stream.read(4096):
+            self.output += chunk.decode(errors="replace")
+
+    async def until(self, condition):
+        while not (result := condition()):
+            assert self.process.returncode is None, self.output
+            await asyncio.sleep(0.02)
+        return result
+
+    async def says(self, words):
+        """Wait for ``words``, and return the rest of their line."""
+        await self.until(lambda: words in self.output)
+        return self.output.partition(words)[2].partition("\n")[0].strip()
+
+
+@dataclass
+class Laptop:
+    folder: Path
+    box: shell.Sandbox
+    git: GitServer
+    environment: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def scripts(self):
+        return Scripts(self.folder / "scripts")
+
+    @property
+    def store(self):
+        return self.box.world.store
+
+    def install(self, program, script):
+        write_script(self.folder / "bin" / program, f"#!/bin/sh\n{script}\n".encode())
+
+    def act(self, act, repository, *fields):
+        return self.perform(act(USER, RepoName(USER, repository), *fields))
+
+    def perform(self, act):
+        effect = self.box.world.act(act, wall_clock())
+        self.box.touched()
+        return effect
+
+    def open_labelled(self, repository, title):
+        number = self.act(acts.OpenIssue, repository, title, "").number
+        self.act(acts.AddLabel, repository, number, "agent-ready")
+
+    def list_pulls(self, repository):
+        repo = self.store.names[RepoName(USER, repository).folded()]
+        return [item for item in self.store.issues.values() if item.branch and item.at.repo == repo]
+
+    def has_comment(self, words):
+        return any(words in comment.body for comment in self.store.comments.values())
+
+    async def run(self, *arguments, **variables):
+        """Return the exit code and the output."""
+        code, out, err = await ecos(self.environment | variables, *arguments)
+        return code, out + err
+
+    @asynccontextmanager
+    async def up(self, *arguments, answers=None, **variables):
+        """``ecos up`` until Ctrl-C ends the block. With ``answers``, it has a terminal on which they were typed."""
+        keyboard, terminal = os.openpty()
+        os.write(keyboard, "".join(f"{answer}\n" for answer in answers or ()).encode())
+        stdin = asyncio.subprocess.DEVNULL if answers is None else terminal
+        up = Up(await begin(self.environment | variables, "up", *arguments, stdin=stdin))
+        reading = asyncio.gather(up.read(up.process.stdout), up.read(up.process.stderr))
+        try:
+            yield up
+            up.process.send_signal(signal.SIGINT)
+            await reading
+            assert await up.process.wait() == 0, up.output
+        finally:
+            if up.process.returncode is None:
+                up.process.kill()
+            await reading
+            await up.process.wait()
+            os.close(keyboard)
+            os.close(terminal)
+            print(up.output)
+
+
+def make_world(names):
+    repositories = tuple(
+        SeedRepository(RepoName(USER, name), Visibility.PRIVATE, {}, (), False) for name in names
+    )
+    ecosystem = Ecosystem("ecos", (SeedOwner(USER, False, None, False),), (), repositories)
+    store = seed(Story(USER, wall_clock(), ecosystem, (), (), None), Identity(1, "", "unused"))
+    return World(replace(store, user_tokens=Map({TOKEN: store.logins[USER]}), installations=Map()))
+
+
+@pytest.fixture
+async def laptop(tmp_path, monkeypatch):
+    """With the private repositories ``core`` and ``app``. Its browser writes each address into the file ``opened``."""
+    for name in ("home", "bin", "here"):
+        (tmp_path / name).mkdir()
+    (tmp_path / "bin/git").symlink_to(shutil.which("git"))
+    monkeypatch.chdir(tmp_path / "here")
+    async with shell.running(make_world(["core", "app"]), None, None, wall_clock) as box:
+        made = Laptop(tmp_path, box, serve_git(box, tmp_path / "github"))
+        made.install(
+            AGENT, f"exec '{sys.executable}' -I -S '{agent.__file__}' '{made.scripts.folder}'"
+        )
+        made.install("browser", f"echo \"$1\" >> '{tmp_path}/opened'")
+        made.environment = {
+            "HOME": str(tmp_path / "home"),
+            "XDG_STATE_HOME": "",
+            "PATH": str(tmp_path / "bin"),
+            "BROWSER": "browser",
+            "GH_TOKEN": TOKEN,
+            "ECOS_GITHUB_API_URL": box.api_url,
+            HASTE: "yes",
+        }
+        yield made

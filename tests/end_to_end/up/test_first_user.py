@@ -1,0 +1,68 @@
+"""The first user's whole path, from an empty home to a finished plan. No file is edited by hand."""
+
+import asyncio
+from pathlib import Path
+
+import httpx
+import pytest
+
+from bot.lab.sandbox import acts
+from tests.end_to_end.up.laptop import AGENT, USER
+
+pytestmark = pytest.mark.anyio
+PLAN = "- [ ] Store harvests\n- [ ] Draw a chart"
+
+
+def move_chart_to_app(laptop):
+    """Edit the proposal on GitHub: without a model, it has no other repository and no order."""
+    (proposal,) = (c for c in laptop.store.comments.values() if "Proposed issues" in c.body)
+    first, heading, second = proposal.body.partition("### N2")
+    second = second.replace("repository: core", "repository: app").replace("needs:", "needs: N1")
+    laptop.perform(acts.EditComment(USER, proposal.id, first + heading + second))
+
+
+def merge(laptop, repository):
+    (pull,) = laptop.list_pulls(repository)
+    if pull.branch.draft:
+        laptop.act(acts.MarkReady, repository, pull.at.number)
+    laptop.act(acts.MergePull, repository, pull.at.number)
+
+
+async def test_from_an_empty_home_to_a_finished_plan(laptop):
+    laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
+    laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
+    laptop.install("make", "exit 1")
+
+    async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
+        address = await up.says("Dashboard: ")
+        async with httpx.AsyncClient(
+            follow_redirects=True, trust_env=False, timeout=None
+        ) as browser:
+            assert (await browser.get(address)).status_code == 200
+
+        assert (await laptop.run("track", "core#1"))[0] == 0
+        code, proposal = await laptop.run("split", "core#1")
+        assert (code, "Draw a chart" in proposal) == (0, True), proposal
+        await up.says("has a proposal")
+        move_chart_to_app(laptop)
+        await asyncio.sleep(1)  # An approval in the second of an edit may be for the old text.
+        laptop.act(acts.Comment, "core", 1, "/ecos approve")
+
+        (first,) = await up.until(lambda: laptop.list_pulls("core"))
+        await up.says(f"waits for your review: {laptop.box.url}/noor/core/pull/{first.at.number}")
+        laptop.act(acts.Comment, "core", first.at.number, "/ecos repair Store the weight too.")
+        await up.says(f"updated noor/core#{first.at.number}")
+        assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
+        assert laptop.list_pulls("app") == []
+
+        merge(laptop, "core")
+        await up.says("opened noor/app#")
+        merge(laptop, "app")
+        await up.until(lambda: laptop.has_comment("2 of 2 done"))
+        assert "daily-minutes 240" in (await laptop.run("run", "status"))[1]
+
+    assert (laptop.folder / "opened").read_text().split() == [address]
+    assert up.output.count("/noor/core/issues/1#issuecomment") == 1
+    assert "can read all your files" in up.output.partition("the agent started")[0]
+    assert "noor/core has no test command" in up.output, "--yes accepts none"
+    assert (laptop.git.forbidden, [*Path.cwd().iterdir()]) == ([], [])

@@ -1,0 +1,133 @@
+"""The questions of the first ``ecos up``, its later starts, and what it says about faults."""
+
+import os
+import re
+import socket
+from pathlib import Path
+
+import pytest
+
+from bot.lab.sandbox import acts
+from tests.end_to_end.up.laptop import AGENT
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+KEY = "a-key-that-is-in-no-file"
+
+
+async def test_five_questions_lead_to_a_tested_pull_request(laptop):
+    laptop.open_labelled("core", "Fix the frost warning")
+    laptop.act(acts.OpenIssue, "core", "Without a label", "")
+    laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
+    laptop.install("make", f"echo \"$@\" > '{laptop.folder}/made'")
+    model = f"{laptop.box.url}/nothing house GATEWAY"
+
+    async with laptop.up(answers=["", "y", "", "", model], GATEWAY=KEY) as up:
+        await up.says("opened noor/core#")
+        assert "correct it with `ecos up --model" in await up.says("lists no models")
+
+    before_choice = up.output.partition("Which agent")[0]
+    assert "noor/core#1  Fix the frost warning" in before_choice
+    assert "can read all your files" in before_choice
+    assert "Without a label" not in up.output
+    assert len(re.findall(r"\? \[", up.output)) == 5
+    assert (laptop.folder / "made").read_text() == "test\n"
+    files = [path for path in (laptop.folder / "home").rglob("*") if path.is_file()]
+    assert not [path for path in files if KEY.encode() in path.read_bytes()]
+
+    laptop.open_labelled("app", "Draw a chart")
+    async with laptop.up("--yes") as up:
+        await up.says("No agent works on issues")
+        await up.says("the model's key")
+    async with laptop.up(answers=[]) as up:
+        await up.says("opened noor/app#")
+
+
+async def test_a_second_up_opens_the_running_one_but_not_for_the_runners_programs(laptop):
+    async with laptop.up("--yes", "--no-browser") as up:
+        address = await up.says("Dashboard: ")
+        assert await laptop.run("up") == (0, f"ecos runs already.\nDashboard: {address}\n")
+        code, output = await laptop.run("up", ECOS_IN_RUN="1")
+        assert (code, address in output) == (2, False)
+
+    assert (laptop.folder / "opened").read_text().split() == [address]
+
+
+async def test_it_takes_a_scan_along_to_the_users_folder(laptop):
+    laptop.act(acts.OpenIssue, "core", "Store harvests", "")
+    assert (await laptop.run("up", "--yes", GH_TOKEN=""))[0] == 2
+    assert (await laptop.run("scan", "noor"))[0] == 0
+
+    async with laptop.up("--yes") as up:
+        await up.says("Dashboard: ")
+        assert "Store harvests" in (await laptop.run("ready"))[1]
+
+    assert [*Path.cwd().iterdir()] == []
+
+
+async def test_it_goes_on_with_the_installation_of_init(laptop, monkeypatch):
+    assert (await laptop.run("init", "--yes"))[0] == 0
+    monkeypatch.chdir(laptop.folder / "home")
+
+    async with laptop.up("--yes", "--adopt") as up:
+        assert await up.says("Starting ecos in ") == str(laptop.folder / "here/.ecos")
+        await up.says("count only with --replace")
+        await up.says("Dashboard: ")
+
+
+async def test_ctrl_c_keeps_the_agents_work(laptop):
+    laptop.open_labelled("core", "Fix the frost warning")
+    laptop.scripts.hold_agents(is_held=True)
+    home = laptop.folder / "home"
+
+    async with laptop.up("--yes", "--agent", AGENT) as up:
+        (work,) = await up.until(lambda: [*home.rglob("issue-1.txt")])
+
+    with pytest.raises(ProcessLookupError):
+        os.kill(laptop.scripts.starts("noor/core#1")[0].pid, 0)
+    assert work.exists()
+    laptop.scripts.hold_agents(is_held=False)
+    async with laptop.up() as up:
+        await up.says("opened noor/core#")
+
+
+async def test_each_fault_gets_one_line_with_its_remedy(laptop):
+    async def read_fault(*arguments, **variables):
+        code, output = await laptop.run("up", "--yes", *arguments, **variables)
+        assert (code, "Traceback" in output) == (2, False), output
+        return output.splitlines()[-1]
+
+    assert "run `gh auth login`, or set GH_TOKEN" in await read_fault(GH_TOKEN="")
+    (laptop.folder / "bin/git").unlink()
+    assert "needs git 2.32 or newer on the PATH: install it" in await read_fault("--agent", AGENT)
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        port = str(taken.getsockname()[1])
+        for name in ("ECOS_PORT", "ECOS_DASHBOARD_PORT"):
+            assert f"set {name} to another port" in await read_fault(**{name: port})
+
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        address = f"http://127.0.0.1:{closed.getsockname()[1]}/v1"
+        async with laptop.up("--model", f"{address} house") as up:
+            remedy = await up.says(f"The model does not answer at {address}: ")
+    assert remedy.startswith("start it, or correct the address with `ecos up --model")
+
+
+async def test_a_test_command_is_saved_only_once_it_is_accepted(laptop):
+    laptop.act(acts.WriteFile, "app", "go.mod", "module app\n")
+    laptop.install("go", "exit 0")
+    saved = laptop.folder / "home/.config/ecos/tests.yml"
+
+    code, output = await laptop.run("run", "tests", "noor/app")
+    assert (code, "go test ./..." in output, saved.exists()) == (1, True, False)
+    assert (await laptop.run("run", "tests", "noor/app", "--accept"))[0] == 0
+    assert saved.read_text() == "noor/app: {test: [[go, test, ./...]]}\n"
+    code, output = await laptop.run("run", "tests", "noor/core", "--accept")
+    assert (code, "No test command fits" in output) == (1, True)
+
+    saved.with_name("profiles.yml").write_text(
+        "claude: {repositories: {noor/c*: {test: []}, noor/web: {test: []}}}"
+    )
+    async with laptop.up("--yes") as up:
+        await up.says("Dashboard: ")
+        findings = (await laptop.run("doctor"))[1]
+    assert re.findall(r"(\S+) matches no repository", findings) == ["noor/web"]

@@ -1,0 +1,62 @@
+"""Which test command a repository gets: by name, by pattern, or from an accepted proposal."""
+
+import pytest
+
+from bot.runner.agents.profiles import load_profile, locate_accepted
+from bot.runner.agents.usual_tests import accept_tests, propose_tests
+
+PROFILES = """
+claude:
+  repositories:
+    acme/web-shop: {test: [shop]}
+    acme/*: {setup: [prepare], test: [all]}
+    "*/web-*": {test: [web]}
+    other/docs: {test: []}
+codex:
+  test: [own]
+"""
+
+
+@pytest.fixture
+def environment(tmp_path):
+    (tmp_path / "ecos").mkdir()
+    (tmp_path / "ecos/profiles.yml").write_text(PROFILES)
+    return {"XDG_CONFIG_HOME": str(tmp_path)}
+
+
+@pytest.mark.parametrize(
+    ("files", "command"),
+    [
+        ("uv.lock pyproject.toml Makefile", "uv run pytest -q"),
+        ("pyproject.toml", "pytest -q"),
+        ("package.json", "npm test"),
+        ("Cargo.toml Makefile", "cargo test"),
+        ("go.mod", "go test ./..."),
+        ("Makefile", "make test"),
+    ],
+)
+def test_the_files_choose_the_command(files, command):
+    assert propose_tests(files.split()).test == (tuple(command.split()),)
+
+
+def test_a_name_comes_before_patterns_and_a_later_pattern_before_an_earlier(environment):
+    profile = load_profile("claude", None, environment)
+
+    names = ("acme/Web-Shop", "acme/web-blog", "acme/api")
+    assert [profile.test_for(name)[0][0] for name in names] == ["shop", "web", "all"]
+    assert profile.setup_for("acme/web-shop") == (("prepare",),)
+    assert [*map(profile.lacks_tests, ("other/docs", "other/api"))] == [False, True]
+
+
+def test_an_accepted_command_counts_only_where_the_profile_has_no_other(environment):
+    locate_accepted(environment).write_text("# Mine.", "utf-16")
+    proposal = propose_tests(["package-lock.json"])
+    accept_tests({"other/API": proposal}, environment)
+    accept_tests({"other/api": propose_tests(["go.mod"]), "other/docs": proposal}, environment)
+
+    claude = load_profile("claude", None, environment)
+    codex = load_profile("codex", None, environment)
+    assert claude.setup_for("other/api") == (("npm", "ci"),)
+    assert (claude.test_for("other/api"), claude.test_for("other/docs")) == ((("npm", "test"),), ())
+    assert (codex.setup_for("other/api"), codex.test_for("other/api")) == ((), (("own",),))
+    assert locate_accepted(environment).read_text().startswith("# Mine.\n")
