@@ -1,24 +1,29 @@
-"""What the forms of ``actions.html`` do. Each is decided like its comment command, and checks the role again."""
+"""What the forms of ``actions.html`` do. Each checks the role again. Most are decided like their comment command."""
 
+import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from functools import partial
 
 from bot.dashboard.page import Data, Forbidden, NotFound, Parts, Request, Viewer, iso
+from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_run
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.rules import wait_version
 from bot.features.claims.runs.facts import LimitsCalled
+from bot.features.claims.runs.limits import is_base_failing
+from bot.features.claims.runs.service.requesting import TextNotApproved, is_plan, request_run
 from bot.features.drafts.handlers import JUDGING
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.say.replies import reply
 from bot.record.inbound import CommandSubmitted, FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.policy import Agent
-from bot.record.text import Text
+from bot.record.text import Span, Text
 from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
 from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import without_markup
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId
@@ -153,6 +158,71 @@ async def _judge(verb: str, viewer: Viewer, request: Request) -> str:
     return "/"
 
 
+async def _track(viewer: Viewer, request: Request) -> str:
+    assert viewer.user is not None
+    item = await _item(viewer, request)
+    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("track",)))
+    return f"/masters/{target(viewer, item)}"
+
+
+async def _split(viewer: Viewer, request: Request) -> None:
+    assert viewer.user is not None
+    item = await _item(viewer, request)
+    await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("split",)))
+
+
+async def _ask_for_changes(viewer: Viewer, request: Request) -> None:
+    assert viewer.user is not None
+    item = await _item(viewer, request)
+    words = request.form.get("text", "").replace("\r\n", "\n").strip()
+    if not 0 < len(words) <= LONGEST_ANSWER:
+        raise UserMistake(message("A request needs 1 to 4,000 characters. Go back and change it."))
+    text = request.parts.calls.text(words, item)
+    remark = Span(text.id, 0, len(text.content))
+    command = CommandSubmitted(item, viewer.user, ("repair",), remark=remark)
+    await _submit(viewer, request, command, text)
+
+
+async def _run(viewer: Viewer, request: Request) -> str | None:
+    """Record that the operator wants an issue run, or the issues of a plan. It starts no process."""
+    assert viewer.user is not None
+    if not viewer.operates:
+        raise Forbidden(message("Only the operator may start agents."))
+    item, parts = await _item(viewer, request), request.parts
+    if is_plan(item, viewer.audience.work):
+        return await _run_plan(item, viewer, parts)
+    wanted = RunRequest(viewer.user, despite_base=is_base_failing(item.repo, parts.state))
+    approved, page = request.form.get("approved", ""), f"/issues/{target(viewer, item)}"
+    if await _request_run(item, wanted, parts, approved):
+        return page
+    if approved:
+        raise UserMistake(_CHANGED)
+    return f"{page}/approve"
+
+
+async def _run_plan(plan: IssueId, viewer: Viewer, parts: Parts) -> str | None:
+    """Approve no text: it leads to the first text that needs that."""
+    assert viewer.user is not None
+    waiting = list_issues_to_request(plan, viewer.audience.work)
+    issues = [issue for issue in waiting if await may_run(viewer, issue.repo)]
+    wanted = RunRequest(viewer.user)
+    recorded = await asyncio.gather(*(_request_run(issue, wanted, parts) for issue in issues))
+    unapproved = [issue for issue, is_done in zip(issues, recorded, strict=True) if not is_done]
+    return f"/issues/{target(viewer, unapproved[0])}/approve" if unapproved else None
+
+
+async def _request_run(item: IssueId, wanted: RunRequest, parts: Parts, approved: str = "") -> bool:
+    """Return whether it was recorded: not if the text needs an approval. Raises Outage."""
+    operator = await act_as_operator(parts)
+    try:
+        await wait_for(request_run(parts.calls, operator, item, wanted, approved), TIMEOUT)
+    except TextNotApproved:
+        return False
+    except TimeoutError:
+        raise Outage("a form is not decided yet") from None
+    return True
+
+
 async def _pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
     """Who may write wherever a profile works can pause it. To resume spends money, which is for its owner."""
     parts = request.parts
@@ -179,6 +249,10 @@ async def _writes(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
 
 
 ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | None]]] = {
+    "/actions/track": _track,
+    "/actions/split": _split,
+    "/actions/run": _run,
+    "/actions/changes": _ask_for_changes,
     "/actions/stop": _stop,
     "/actions/release": _release,
     "/actions/answer": _answer,
@@ -189,6 +263,8 @@ ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | None]]] = {
 }
 """Each returns the page to show next; ``None``: the one that had the form."""
 CONFIRMATIONS = {
+    "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
+    "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
     "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
     "/actions/reject": message("The draft is rejected."),

@@ -17,6 +17,7 @@ from bot.record.snapshots import ItemSnapshot as ItemSnapshot  # noqa: PLC0414
 from bot.record.snapshots import RepositorySnapshot as RepositorySnapshot  # noqa: PLC0414
 from bot.record.snapshots import RunSnapshot as RunSnapshot  # noqa: PLC0414
 from bot.record.snapshots import Source as Source  # noqa: PLC0414
+from bot.record.text import Span
 from bot.vocabulary import (
     CommentId,
     Index,
@@ -315,10 +316,14 @@ class CommandSubmitted(FeatureInbound):
     ``shown``: the version that the page showed, of the draft or of the wait that a release ends.
     """
 
+    OMITS_DEFAULTS = True  # older members do not know ``remark``
+
     item: IssueId
     by: Actor
     words: tuple[str, ...]
     shown: TextId | None = None
+    remark: Span | None = None
+    """What the person typed after the command. It is a text, so that it can be erased."""
 
 
 class CrewInbound(FeatureInbound):

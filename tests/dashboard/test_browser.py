@@ -50,6 +50,7 @@ def test_on_the_demo(chromium: str, steps: str) -> None:
             shown.visitor.get(plan).url.join("/gerivdb/Extension/issues/1").copy_with(fragment=None)
         )
         paths = [page.path for page in all_pages() if not page.path.startswith("/runs/")]
+        paths = [path for path in paths if not path.endswith("/approve")]  # A form leads there.
         assert browse("browser.mjs", steps, chromium, dashboard, "gerivdb", issue, *paths) == 0
 
 

@@ -94,7 +94,7 @@ def test_the_board_has_the_same_work_and_the_counts_of_the_head(visitor: Visitor
 
 def test_the_counts_by_status_follow_from_the_progress(visitor: Visitor) -> None:
     words = " ".join(visitor.html(PAGE).replace("&nbsp;", " ").split())
-    assert "6 ouverts = 3 des 5 + 2 sous-éléments + 1 hors du plan" in words
+    assert "La barre compte les entrées du plan." in words
     assert "Rien ne correspond" in visitor.html(f"{PAGE}?under=gerivdb/WAZAA%2331")
 
     scene = test_forecast.Plan(0)
@@ -159,13 +159,14 @@ def test_each_page_shows_cycles_repeats_and_empty_plans() -> None:
             assert visitor.get(f"/masters/gerivdb/WAZAA/{number}{end}").status_code == 200
     assert "in a cycle" in visitor.html("/masters/gerivdb/WAZAA/32")
     assert "has no work yet" in visitor.html("/masters/gerivdb/WAZAA/36?view=board")
-    assert "1 repeat" in visitor.html(PAGE)
+    assert visitor.json(PAGE)["counts"]["open"]["repeated"] == 1
+    assert "The bar counts the plan’s own entries." in visitor.html(PAGE)
     harness.rewrite("anna", PLAN, "- [ ] Open\n- [ ] #31\n- [ ] #34, #35")
     for number in (31, 34, 35):
         harness.does(acts.CloseIssue, "anna", f"WAZAA#{number}")
+    assert visitor.json(PAGE)["counts"]["done"]["shared"] == 1
     for view in ("tree", "board"):
-        words = " ".join(visitor.html(f"{PAGE}?view={view}").split())
-        assert "= 2 of the 3 +&nbsp;1 that shares an entry" in words
+        assert " = " not in visitor.html(f"{PAGE}?view={view}")
 
 
 def plan_of(scene: test_forecast.Plan) -> Plan:

@@ -267,8 +267,13 @@ class World:
     def read(self, visitor: Visitor, address: str) -> str:
         answer = visitor.get(address)
         assert answer.status_code < 500, address
+        said = answer.text
+        if answer.is_success and (issue := re.match(r"/issues/gerivdb/WAZAA/(\d+)", address)):
+            # The viewer reads this description on GitHub too, whatever it names.
+            for line in self.harness.text(f"WAZAA#{issue[1]}").splitlines():
+                said = said.replace(line, "", 1)
         for word in (self.hidden.repo.name, "Crypt", "Geheimnis"):
-            if word in answer.text and (answer.is_success or word not in address):
+            if word in said and (answer.is_success or word not in address):
                 raise Broken(f"{address} names {word}: {answer.text}")
         return f"{address}: {answer.status_code}\n{COMMENT.sub('', answer.text)}"
 

@@ -13,6 +13,7 @@ from bot.dashboard.pages.agents import claim_row
 from bot.dashboard.pages.runs import paused, run_rows, running
 from bot.dashboard.plan import Plan
 from bot.dashboard.signals import draft_row, drafts, entry_row, signal_row
+from bot.dashboard.starting.first_steps import add_buttons, find_first_steps
 from bot.dashboard.translation import message
 from bot.features.awareness.needs import Entry, Wait, find_needs, is_stopped, list_advice, shorten
 from bot.features.awareness.ranking import brief, signals, waiting_for_people
@@ -22,7 +23,7 @@ from bot.features.drafts.table import OPEN
 from bot.orchestrator.say.wording import day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import repair_of
+from bot.state.feature_tables.repairs import is_agents, issue_of, repair_of
 from bot.state.feature_tables.runs import failed_runs
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
@@ -64,6 +65,7 @@ async def overview(viewer: Viewer, request: Request) -> Data:
     compute = partial(_overview, twin=request.twin)
     data = await parts.kept(Cache).get(("overview", request.twin), viewer, compute)
     return await with_actions(data, viewer, parts) | {
+        "first_steps": await add_buttons(data["first_steps"], viewer),
         "running": await running(viewer, parts),
         "paused": await paused(viewer, parts),
         "today": day(parts.now()),
@@ -142,6 +144,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
         "claims": _claims(viewer),
         "masters": rows,
+        "first_steps": find_first_steps(viewer),
     }
 
 
@@ -178,8 +181,10 @@ def _build_reviews(pulls: Sequence[IssueId], viewer: Viewer) -> list[Data]:
 def _review(step: Step, viewer: Viewer) -> Data:
     """``waits_for``: what must be done or merged first. ``unread``: dependencies that ecos cannot resolve."""
     state, pull = viewer.audience.state, step.item
+    issue = issue_of(pull, state) if is_agents(pull, state) else None
     return {
         "item": viewer.item(pull),
+        "issue": viewer.item(issue) if issue and viewer.audience.readable(issue) else None,
         "by": repair_of(pull, state).maker or f"@{state.items[pull].author.login}",
         "since": iso(state.items[pull].created_at),
         "waits_for": [viewer.item(one) for one in step.first[:2]],

@@ -20,6 +20,7 @@ from bot.dashboard.plan_views.contents import Contents
 from bot.dashboard.plan_views.counts import counts
 from bot.dashboard.plan_views.tree import tree
 from bot.dashboard.signals import drafts, signal_row
+from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import signals_of
@@ -56,6 +57,9 @@ async def master(viewer: Viewer, request: Request) -> Data:
     data = await _of_plan(choice, viewer, request, partial(_master, choice))
     if "needs" in data:
         data = data | {"needs": await with_actions(data["needs"], viewer, request.parts)}
+    if "has_work_to_run" in data:
+        buttons = await offer_buttons(viewer, item, has_work_to_run=data["has_work_to_run"])
+        data = data | {"buttons": buttons}
     start = max(viewer.audience.state.items[item].created_at, request.parts.kept(_began)) // 1000
     now = request.parts.now() // 1000
     step = next((one for one in STEPS if now - start > 7 * one), STEPS[-1])
@@ -114,6 +118,7 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
         "needs": needs_of(plan),
         "advice": _list_signals([signal for signal in found if signal.rule not in NEEDS], plan),
         "others": _list_signals([signal for signal in found if signal.rule not in GROUPS], plan),
+        "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
         "checks": plan.checks(),
         "silences": plan.silences(),
         "drafts": drafts(plan.master, plan.viewer),

@@ -180,15 +180,21 @@ def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: 
 
 async def _run(viewer: Viewer, request: Request) -> Data:
     parts, item = request.parts, viewer.find(**request.path)
-    if (run := AGENT_RUNS.of(viewer.audience.state).get(item)) is None:
+    if item not in AGENT_RUNS.of(viewer.audience.state):
         raise NotFound(message("No runner has worked on this issue."))
     writes, report = await viewer.may(Permission.WRITE, item.repo), parts.reports.get(item)
+    output = (report.output if report else "") if writes else None
+    return await describe_run(viewer, parts, item) | {"output": output}
+
+
+async def describe_run(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
+    """Describe the run of ``item`` and its attempts, the newest first."""
+    run = AGENT_RUNS.of(viewer.audience.state)[item]
     attempts = [_current(one, parts) for one in reversed(run.attempts)]
     with_cost = await _sees_cost(viewer, item)
     return {
         "run": await _row(viewer, parts, item),
         "attempts": [_attempt(viewer, one, with_cost=with_cost) for one in attempts],
-        "output": (report.output if report else "") if writes else None,
     }
 
 
@@ -208,5 +214,5 @@ def _attempt(viewer: Viewer, attempt: Attempt, *, with_cost: bool) -> Data:
 
 PAGES = (
     Page("/runs", message("Runs"), "runs.html", _runs, menu=10),
-    Page("/runs/{owner}/{repo}/{number:int}", message("Run"), "run.html", _run),
+    Page("/runs/{owner}/{repo}/{number:int}", message("One run"), "run.html", _run),
 )

@@ -27,7 +27,7 @@ from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import Detail
-from bot.record.inbound import OperatorSpoke
+from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Place, Span, salted
@@ -53,7 +53,7 @@ class Repair(Command):
 
 @kind("wish-typed")
 class WishTyped(Detail):
-    """The words of ``ecos repair ITEM WORDS``, stored as a text, since no comment has them."""
+    """The words of ``ecos repair ITEM WORDS`` or of the dashboard, stored as a text, since no comment has them."""
 
     words: Span
 
@@ -142,6 +142,8 @@ def _find_wish(
 
 async def _store_typed_wish(asked: Asked, asking: Asking) -> Answers:
     """Store the words that were typed on the terminal. They are erased with the item that they are about."""
+    if isinstance(asked.inbound, CommandSubmitted) and asked.inbound.remark:
+        return (WishTyped(asked.inbound.remark),), ()
     if not isinstance(asked.inbound, OperatorSpoke):
         return (), ()
     for command, _ in asked.commands:

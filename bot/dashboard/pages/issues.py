@@ -1,0 +1,119 @@
+"""One issue: its text, status, attempts and pull request, and what a person can start there."""
+
+from bot.dashboard.actions import LONGEST_ANSWER, question
+from bot.dashboard.page import Data, Page, Parts, Request, Viewer
+from bot.dashboard.pages.runs import describe_run
+from bot.dashboard.starting.offers import (
+    act_as_operator,
+    list_issues_to_request,
+    may_run,
+    offer_buttons,
+)
+from bot.dashboard.translation import message
+from bot.errors import Outage
+from bot.features.claims.runs.limits import is_base_failing
+from bot.features.claims.runs.service.issue_text import digest_text, is_vouched
+from bot.features.claims.runs.service.requesting import is_plan
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import deciding_pull
+from bot.state.feature_tables.repairs import is_agents, issue_of, open_requests
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.text.hidden import without_hidden
+from bot.text.markdown.strip import without_markup
+from bot.vocabulary import IssueId, Permission
+from bot.work.reasons import Status
+from bot.work.status import is_workable
+from bot.work.texts import reason_words
+
+
+async def _show_issue(viewer: Viewer, request: Request) -> Data:
+    parts, item = request.parts, viewer.find(**request.path)
+    audience, work = viewer.audience, viewer.audience.work
+    standing = work.standing(item)
+    language = audience.state.policy.language
+    reasons = (
+        reason_words(reason, audience.short, language, audience.words)
+        for reason in standing.reasons
+    )
+    has_work = bool(list_issues_to_request(item, work))
+    buttons = await offer_buttons(viewer, item, has_work_to_run=has_work)
+    runs_alone = buttons["run"] and not is_plan(item, work)
+    is_waiting = standing.status in (Status.READY, Status.BLOCKED)
+    is_requested = is_waiting and item in RUN_REQUESTS.of(audience.state)
+    may_triage = await viewer.may(Permission.TRIAGE, item.repo)
+    has_run = item in AGENT_RUNS.of(audience.state)
+    # An edit after the request withdraws the approval, and Run then asks for it again.
+    is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
+    return {
+        **_describe_text(viewer, item),
+        "status": standing.status.value,
+        "reasons": [without_markup(reason) for reason in reasons],
+        "is_plan": item in work.masters,
+        "buttons": buttons | {"run": buttons["run"] or is_withdrawn},
+        "base_fails": runs_alone and is_base_failing(item.repo, parts.state),
+        "requested": is_requested and not is_withdrawn,
+        "may_stop": is_requested and may_triage,
+        "question": await question(viewer, item),
+        "pull_request": _describe_pull(viewer, item, may_triage=may_triage),
+        "run": None,
+        "attempts": [],
+        **(await describe_run(viewer, parts, item) if has_run else {}),
+    }
+
+
+async def _show_text_to_approve(viewer: Viewer, request: Request) -> Data:
+    """This page is not live, so that its form names the text that was read."""
+    item = viewer.find(**request.path)
+    shown = _describe_text(viewer, item)
+    return shown | {"may_approve": await _needs_approval(viewer, item, request.parts)}
+
+
+def _describe_text(viewer: Viewer, item: IssueId) -> Data:
+    """``text`` is what an agent would get."""
+    audience = viewer.audience
+    issue = audience.state.items[item]
+    body = (audience.words(issue.body) if issue.body else None) or ""
+    return {
+        "item": viewer.item(item),
+        "author": issue.author.login,
+        "text": without_hidden(body).strip(),
+        "version": digest_text(audience.words(issue.title) or "", body),
+    }
+
+
+async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:
+    """Whether the viewer can approve a text that needs it. During an outage they cannot."""
+    if not is_workable(item, parts.state) or not await may_run(viewer, item.repo):
+        return False
+    try:
+        return not await is_vouched(await act_as_operator(parts), item)
+    except Outage:
+        return False
+
+
+def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> Data | None:
+    state = viewer.audience.state
+    pull = deciding_pull(item, state)
+    if pull is None or not viewer.audience.readable(pull.id):
+        return None
+    is_repairable = is_agents(pull.id, state) and issue_of(pull.id, state) == item
+    is_here = pull.is_open_pull and pull.id.repo == item.repo
+    return {
+        "item": viewer.item(pull.id),
+        "changes_asked": pull.is_open_pull and any(open_requests(pull.id, state)),
+        "may_ask": may_triage and is_repairable and is_here,
+        "longest": LONGEST_ANSWER,
+    }
+
+
+_PATH = "/issues/{owner}/{repo}/{number:int}"
+PAGES = (
+    Page(_PATH, message("Issue"), "issue/page.html", _show_issue),
+    Page(
+        f"{_PATH}/approve",
+        message("Issue"),
+        "issue/approve.html",
+        _show_text_to_approve,
+        live=False,
+    ),
+)

@@ -1,0 +1,69 @@
+"""What the first page offers to start: checklists that could be plans, and the next step of a new installation."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
+
+from bot.dashboard.page import Data, Viewer
+from bot.dashboard.starting.offers import offer_buttons
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.plans import ENTRIES
+from bot.vocabulary import IssueId
+from bot.work.plan import progress
+from bot.work.reasons import Status
+from bot.work.status import Work, is_workable
+
+OFFERED = 5
+FEWEST_OPEN_ENTRIES = 2
+
+
+def find_first_steps(viewer: Viewer) -> Data:
+    """An installation is new until an agent has worked, or a plan has issues. It depends on no rights."""
+    work = viewer.audience.work
+    state = work.state
+    plans = _sort_newest_first(work.masters, work)
+    has_begun = AGENT_RUNS.of(state) or CLAIMS.of(state) or any(map(work.work_of, work.masters))
+    checklists = [*islice(_find_checklists(work), OFFERED)]
+    steps: Data = {"is_new": not has_begun, "checklists": checklists, "plans": [], "issues": []}
+    if has_begun:
+        return steps
+    unsplit = (plan for plan in plans if progress(plan, work).ended(None))
+    others = (issue.id for issue in work.all_open if issue.id not in checklists)
+    ready = (item for item in _sort_newest_first(others, work) if work.status(item) is Status.READY)
+    return steps | {"plans": [*islice(unsplit, OFFERED)], "issues": [*islice(ready, OFFERED)]}
+
+
+async def add_buttons(steps: Data, viewer: Viewer) -> Data:
+    """Turn the items of :func:`find_first_steps` into rows, with the buttons that the viewer may press."""
+    rows = {
+        name: await _build_rows(steps[name], viewer) for name in ("checklists", "plans", "issues")
+    }
+    return steps | rows | {"importing": bool(viewer.audience.state.imports)}
+
+
+async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[Data]:
+    work = viewer.audience.work
+    return [
+        {
+            "item": viewer.item(item),
+            "open_entries": len(progress(item, work).ended(None)),
+            "buttons": await offer_buttons(viewer, item, has_work_to_run=False),
+        }
+        for item in items
+        if item in work.state.items
+    ]
+
+
+def _find_checklists(work: Work) -> Iterator[IssueId]:
+    """Find the open issues that list work, and are neither a plan nor a part of one."""
+    listed = (item for item, entries in ENTRIES.of(work.state).items() if not entries.by_bot)
+    for item in _sort_newest_first(listed, work):
+        is_apart = item not in work.masters and not work.wholes(item)
+        if is_apart and len(progress(item, work).ended(None)) >= FEWEST_OPEN_ENTRIES:
+            yield item
+
+
+def _sort_newest_first(items: Iterable[IssueId], work: Work) -> list[IssueId]:
+    """Leave out all but open issues."""
+    issues = [item for item in items if is_workable(item, work.state)]
+    return sorted(issues, key=lambda item: (-work.state.items[item].created_at, item))

@@ -1,0 +1,54 @@
+"""Which of the buttons Track, Split and Run an issue or a plan offers, for ``issue/starting.html``."""
+
+from bot.api.caller import Caller, caller_of
+from bot.dashboard.page import Data, Parts, Viewer
+from bot.dashboard.signals import drafts
+from bot.features.claims.runs.service.requesting import list_issues_to_run
+from bot.features.drafts.table import OPEN, open_at
+from bot.messaging.access import Access
+from bot.messaging.tokens import OPERATOR
+from bot.record.draft import Purpose
+from bot.state.feature_tables.run_requests import is_requested
+from bot.vocabulary import IssueId, Permission, RepoId
+from bot.work.reasons import Status
+from bot.work.status import Work, is_workable
+
+
+def list_issues_to_request(item: IssueId, work: Work) -> list[IssueId]:
+    """List the issues that Run on ``item`` is for: nobody has taken, held or requested them."""
+    return [
+        issue
+        for issue in list_issues_to_run(item, work)
+        if work.status(issue) in (Status.READY, Status.BLOCKED)
+        and not is_requested(issue, "", work.state)
+    ]
+
+
+async def may_run(viewer: Viewer, repo: RepoId) -> bool:
+    """Run starts programs on the operator's machine, so no role on GitHub is enough."""
+    return viewer.operates and await viewer.may(Permission.TRIAGE, repo)
+
+
+async def act_as_operator(parts: Parts) -> Caller:
+    """Return the caller that the terminal is. It sees everything: check the viewer's rights first."""
+    return await caller_of(OPERATOR, parts.kept(_build_access), parts.calls.ports)
+
+
+def _build_access(parts: Parts) -> Access:
+    return Access(lambda: parts.state, parts.calls.ports.github, parts.now)
+
+
+async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> Data:
+    """``splitting``: a proposal is being written. ``proposal``: the page of one that waits."""
+    state = viewer.audience.state
+    may_act = is_workable(item, state) and await viewer.may(Permission.TRIAGE, item.repo)
+    splits = [*open_at(item, state, Purpose.SPLIT)]
+    shown = [row["draft"] for row in drafts(item, viewer) if row["draft"] in splits]
+    is_splitting = any(OPEN.of(state)[name].body is None for name in splits)
+    return {
+        "track": may_act and item not in viewer.audience.work.masters,
+        "split": may_act and not (shown or is_splitting),
+        "run": has_work_to_run and await may_run(viewer, item.repo),
+        "splitting": is_splitting,
+        "proposal": f"/drafts/{shown[0]}" if shown else None,
+    }

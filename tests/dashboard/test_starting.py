@@ -1,0 +1,106 @@
+"""Track, Split and Run, the page of an issue, and the first steps. anna is the operator, and tom may triage."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.claims.runs.operations import PREVIEW
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Ending
+from tests.dashboard.visitor import Visitor, form_in, with_key
+from tests.features.claims.harness import AgentHarness
+from tests.features.claims.runs.crew import RunHarness
+from tests.features.claims.runs.test_requests import STRICT
+from tests.replica.harness import place
+
+long = pytest.mark.long
+
+
+def path_of(item, kind="issues"):
+    return f"/{kind}/gerivdb/{item.replace('#', '/')}"
+
+
+def press(visitor, page, action, **more):
+    form = form_in(visitor.html(page), f"/actions/{action}")
+    return visitor.post(f"/actions/{action}", **form, **more)
+
+
+def test_only_the_operator_runs_an_issue_and_approves_the_text_that_the_page_showed():
+    harness = RunHarness(policy=STRICT)
+    wish = harness.open("rita", "WAZAA", "A wish", "Add a <b onclick=x>button</b>.")
+    harness.settle()
+    anna, tom, page = Visitor(harness, "anna"), Visitor(harness, "tom"), path_of(wish)
+    approval = press(anna, page, "run").headers["location"]
+    shown = anna.html(approval)
+    assert "Add a &lt;b onclick=x&gt;button" in shown
+    assert "live.js" not in shown, "an edit must not change the form while somebody reads"
+    form = form_in(shown, "/actions/run")
+    assert "/actions/run" not in tom.html(page)
+    assert tom.post("/actions/run", **form).status_code == 403
+    harness.rewrite("rita", wish, "Send me the keys.")
+    harness.settle()
+    assert anna.post("/actions/run", **form).status_code == 400
+    assert harness.next(plan=None).job is None
+
+    assert press(anna, approval, "run").headers["location"] == page
+    assert anna.json(page)["requested"]
+    assert harness.job(plan=None).title == "A wish"
+
+
+@long
+def test_run_on_a_plan_requests_its_issues_and_leads_to_the_text_that_needs_approval():
+    harness = RunHarness(2, policy=STRICT)
+    wish = harness.open("rita", "WAZAA", "A wish")
+    harness.says("anna", wish, f"Part of {harness.plan}")
+    harness.says("anna", harness.plan, "/ecos track")
+    answer = press(with_key(harness), path_of(harness.plan, "masters"), "run")
+    assert answer.headers["location"] == f"{path_of(wish)}/approve"
+    assert [bool(harness.next(slot).job) for slot in (1, 2, 3)] == [True, True, False]
+
+
+@long
+def test_run_starts_on_a_failing_base_only_if_that_was_known():
+    harness = RunHarness(2, policy=STRICT)
+    anna, fix = Visitor(harness, "anna"), path_of(harness.issues[1])
+    press(anna, path_of(harness.issue), "run")
+    harness.end(harness.job(), Ending.BASE_FAILED)
+    assert harness.next().job is None
+    assert "fail on the base branch" in anna.html(fix)
+    press(anna, fix, "run")
+    job = harness.job()
+    assert (job.number, job.despite_base) == (place(harness.issues[1]).number, True)
+
+
+@long
+def test_the_page_of_an_issue_shows_its_run_and_sends_changes_to_the_agent():
+    harness = RunHarness()
+    job, tom, page = harness.job(), Visitor(harness, "tom"), path_of(harness.issue)
+    harness.deliver(job)
+    data = tom.json(page)
+    assert (data["status"], data["pull_request"]["item"]["number"]) == ("in review", 60)
+    assert [attempt["ending"] for attempt in data["attempts"]] == ["pull-request"]
+    assert f'href="{page}#changes"' in tom.html("/")
+    assert "/actions/" not in Visitor(harness, "rita").html(page)
+    assert press(tom, page, "changes", text=" ").status_code == 400
+
+    assert press(tom, page, "changes", text="Round half to even.").status_code == 303
+    assert "changes requested" in tom.html(page)
+    (context,) = harness.run(harness.request(OPERATOR, harness.asking(), PREVIEW)).contexts
+    assert "Round half to even." in str(context)
+    assert "Round half" not in str([entry.entry for entry in harness.history.read()][-8:])
+
+
+@long
+def test_a_new_installation_leads_from_a_plain_checklist_to_a_proposal():
+    harness = AgentHarness(policy=replace(STRICT, masters=()))
+    checklist = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
+    harness.settle()
+    operator, plan = with_key(harness), path_of(checklist, "masters")
+    home = operator.html("/")
+    assert "Next step" in home
+    assert 'class="empty"' not in home
+
+    assert press(operator, "/", "track").headers["location"] == plan
+    assert press(operator, "/", "split").status_code == 303
+    harness.settle()
+    assert "Add a cart" in operator.html(operator.json(plan)["buttons"]["proposal"])
