@@ -74,7 +74,7 @@ def test_it_needs_a_token_for_github(run: Run, monkeypatch: pytest.MonkeyPatch) 
 def test_a_git_that_would_run_the_agents_hooks_is_refused(
     run: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    (tmp_path / "git").write_bytes(b"#!/bin/sh\necho git version 2.30.2\n")
+    (tmp_path / "git").write_bytes(b"#!/bin/sh\n[ $1 = version ] && echo git version 2.30.2\n")
     (tmp_path / "git").chmod(0o700)
     monkeypatch.setenv("PATH", str(tmp_path))
 
