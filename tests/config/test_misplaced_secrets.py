@@ -26,6 +26,7 @@ CHECKED = [
     for row in VARIABLES
     if row.name.removeprefix("ECOS_")
     not in (
+        "AGENT",
         "DATA_DIR",
         "HOST",
         "DASHBOARD_HOST",

@@ -53,7 +53,7 @@ async def _run(
         supervisor.keep(_NEEDS, NeedsPrinter(replica.bot))
         tasks = [
             asyncio.create_task(_check_model(terminal, settings)),
-            supervisor.start("runner", _run_agent(terminal.settings(), agent, stop)),
+            supervisor.start("runner", _run_agent(terminal, agent, stop)),
         ]
         try:
             await wait_until(stop, replica)
@@ -77,19 +77,17 @@ async def _check_model(terminal: Terminal, settings: Settings) -> None:
         tell(missing)
 
 
-async def _run_agent(
-    environment: Mapping[str, str], agent: str | None, stop: asyncio.Event
-) -> None:
+async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:
     """Run the runner, which takes over Ctrl-C, and then set ``stop``. If it cannot run, the bot goes on without it."""
     if agent is None:
         show(renamed("No agent works on issues. `ecos up --agent PROFILE` starts one."))
     else:
         run_with_limit = await asyncio.to_thread(_import_runner)
         try:
-            await run_with_limit(environment, agent)
+            await run_with_limit(terminal.settings(), agent)
         except (Misconfigured, UserMistake, Outage) as error:
             on_stop_signal(stop.set)
-            show(renamed(f"No agent works until you restart `ecos up`: {error}"), err=True)
+            tell(terminal.redaction(f"No agent works until you restart `ecos up`: {error}"))
         except click.Abort:  # a second Ctrl-C
             stop.set()
         else:
