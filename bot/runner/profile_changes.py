@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 
 from bot.errors import Misconfigured, Outage
-from bot.runner.agents.profiles import Profile, load_profile, users_file
+from bot.runner.agents.profiles import Profile, load_profile, locate_accepted, users_file
 from bot.runner.parts import Event, Parts
 from bot.system.file_changes import follow_changes
 from bot.system.tasks import cancel
@@ -50,11 +50,7 @@ async def _follow(parts: Parts, file: Path | None, use: Callable[[Profile], None
 
 
 def _list_files(file: Path | None, environment: Mapping[str, str]) -> Iterator[Path]:
-    if file:
-        yield file
-    if usual := users_file(environment):
-        yield usual
-        yield usual.with_name("tests.yml")
+    return filter(None, (file or users_file(environment), locate_accepted(environment)))
 
 
 def _load_again(parts: Parts, file: Path | None) -> Profile:

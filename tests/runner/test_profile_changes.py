@@ -5,9 +5,13 @@ import json
 from dataclasses import replace
 
 import pytest
+from msgspec import structs
 
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import NEXT
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.runner.agents.profiles import load_profile
+from bot.runner.blame.base_watch import BaseWatch
 from bot.runner.folder import Folder
 from bot.runner.parts import Parts
 from bot.runner.profile_changes import following_profile
@@ -48,6 +52,19 @@ async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path,
         assert "is in force" in (await events.get()).detail
 
     assert used == [replace(parts.profile, test=(("make",),))]
+
+
+@pytest.mark.long
+async def test_a_waiting_base_is_tried_with_a_new_profile_before_it_is_due(machine):
+    assert await machine.run_once("echo work >> work.txt", "false") == ["base-failed"]
+    answer = await machine.parts.bot.call(NEXT, runs.Next(PROFILE, "laptop"))
+    waiting = [structs.replace(repository, is_due=False) for repository in answer.waiting]
+    watch = BaseWatch(machine.parts, "laptop")
+    assert not await watch.try_again(waiting)
+
+    watch.change_profile(replace(machine.parts.profile, test=(("true",),)))
+
+    assert await watch.try_again(waiting)
 
 
 @pytest.mark.long
