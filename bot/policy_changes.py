@@ -38,6 +38,7 @@ class PolicyChanges:
             return
         await self.replica.adopt(policy)
         self.was_refused = False
-        log.info("the changed policy is in force", file=str(self.file))
+        # A warning, since `ecos up` shows nothing less.
+        log.warning("the changed policy is in force", file=str(self.file))
         for doubt in doubts(policy):
             log.warning("ECOS_ECOSYSTEM", doubt=doubt)
