@@ -70,6 +70,12 @@ async def test_work_that_an_outage_interrupted_is_kept_and_not_published(machine
 
 
 @long
+async def test_no_trial_starts_after_the_days_last_attempt(machine):
+    await machine.run_once(f"{record_start(machine)}; exit 1", attempts=1, daily_attempts=1)
+    assert count_starts(machine) == 1
+
+
+@long
 async def test_outage_does_not_charge_an_unknown_cost(machine):
     assert await machine.run_once("exit 1", dollars=2) == ["agent-failed"]
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0

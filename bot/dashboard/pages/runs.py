@@ -41,8 +41,8 @@ async def running(viewer: Viewer, parts: Parts) -> list[Data]:
 
 
 async def paused(viewer: Viewer, parts: Parts) -> list[Data]:
-    """The paused profiles, for the macro ``profiles``."""
-    return [one for one in await _profiles(viewer, parts) if one["paused"]]
+    """The profiles that are paused or at a limit of the day, for the macro ``profiles``."""
+    return [one for one in await _profiles(viewer, parts) if one["paused"] or one["spent_limit"]]
 
 
 def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:
@@ -172,6 +172,7 @@ def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: 
         "running": len(account.running),
         "paused": str(pause.cause or "paused") if pause else None,
         "paused_until": iso(pause.until) if pause else None,
+        "spent_limit": budget.spent_limit and str(budget.spent_limit),
         "today": today if owns or viewer.operator else None,
         "may_pause": pauses and pause is None,
         "may_resume": owns and pause is not None and pause == account.pause,

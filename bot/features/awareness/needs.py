@@ -110,7 +110,9 @@ def describe(
         return sentence(entry.signal, audience, more, language)
     say, state = TEXTS[language or audience.language], audience.state
     if entry.item is None:
-        text = say.paused(profile=entry.name)
+        budget = budget_of(entry.name, state, audience.now or state.recorded_at)
+        limit = None if budget.pause else budget.spent_limit
+        text = say.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))
     else:
         item = audience.name(entry.item) + audience.title(entry.item)
         repository = state.repositories[entry.item.repo].snapshot.name
@@ -156,14 +158,14 @@ def _build_stopped(item: IssueId, state: State) -> Entry:
 
 
 def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
-    """Find the paused profiles, except those whose fault has the signal ``runner``."""
+    """Find the profiles that are paused or at a limit of the day, unless their fault has the signal ``runner``."""
     attempts = work.runner_faults.values()
     reported = {attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS}
     for name in sorted(ACCOUNTS.of(work.state)):
-        pause = budget_of(name, work.state, work.now).pause
-        if pause is None or pause.only or (pause.cause and name in reported):
-            continue
-        if agent_named(name, work.state):
+        budget = budget_of(name, work.state, work.now)
+        pause = budget.pause
+        is_paused = pause and not pause.only and not (pause.cause and name in reported)
+        if (is_paused or (budget.spent_limit and not pause)) and agent_named(name, work.state):
             yield Entry(_build_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
 
 

@@ -55,7 +55,8 @@ class Blame:
         return Result(Ending.AGENT_FAILED, detail, give_back=tuple(tokens))
 
     async def _run_trial(self, job: launch.Job, item: str) -> Failure | None:
-        if any(left is not None and left <= 0 for left in (job.minutes, job.dollars)):
+        is_spent = any(left is not None and left <= 0 for left in (job.minutes, job.dollars))
+        if is_spent or self._job.is_last_today:
             return None
         add_to_log(job.log, "=== a trivial task, to see whether the agent can work at all")
         trial = replace(prepare_trial(job), variables={**job.variables, "ECOS_ITEM": item})

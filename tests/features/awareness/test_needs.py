@@ -8,7 +8,7 @@ from bot.features.claims.tools.arguments import Claim
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import Ending
-from bot.vocabulary import Language
+from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, WAZAA, Shift
@@ -76,6 +76,20 @@ def test_a_paused_profile_has_one_line_and_is_hidden_from_guests():
     assert Visitor(harness).json("/")["profiles"] == {"rows": [], "total": 0}
 
     anna.post("/actions/resume", profile=PROFILE)
+    assert list_rules(harness) == []
+
+
+def test_a_profile_at_its_daily_limit_is_listed_until_the_next_day():
+    harness = RunHarness()
+    harness.limit(daily_attempts=1)
+    job = harness.job()
+    assert (job.is_last_today, list_rules(harness)) == (True, [])
+    harness.end(job, Ending.NO_CHANGE)
+
+    (entry,) = (entry for entry in list_needs(view(harness)) if entry.item is None)
+    assert f"ecos run set {PROFILE} --daily-attempts N" in describe(entry, view(harness))
+    assert "reached a limit for today" in Visitor(harness, "anna").html("/")
+    harness.wait(DAY)
     assert list_rules(harness) == []
 
 

@@ -161,6 +161,8 @@ class Job(Struct, frozen=True, kw_only=True):
     depends_on: tuple[str, ...] = ()
     is_last: bool = False
     """If this attempt fails, the issue's attempts or repairs are used up."""
+    is_last_today: bool = False
+    """The day's attempts allow no further start of an agent, not even for a trivial task."""
     despite_base: bool = False
     """A person started this issue although the base fails. It may be the fix, so each failure is the work's."""
     text_digest: str = ""

@@ -67,8 +67,20 @@ class Budget:
             return Obstacle.PAUSED
         if self.find_backoff(runner, None):
             return Obstacle.BACKOFF
+        return self._find_daily_limit()
+
+    @property
+    def spent_limit(self) -> Obstacle | None:
+        """The limit for which the profile rests until tomorrow. A running attempt may still leave some of it."""
+        return None if self.account.running else self._find_daily_limit()
+
+    @property
+    def has_attempts_today(self) -> bool:
         attempts = used_today(self.account, self.now).attempts + len(self.account.running)
-        if self._reached("daily_attempts", attempts):
+        return not self._reached("daily_attempts", attempts)
+
+    def _find_daily_limit(self) -> Obstacle | None:
+        if not self.has_attempts_today:
             return Obstacle.DAILY_ATTEMPTS
         part = SMALLEST_PART_BESIDE_OTHERS if self.account.running else SMALLEST_PART
         for name in ("minutes", "dollars"):

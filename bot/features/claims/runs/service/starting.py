@@ -355,4 +355,5 @@ def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | No
         dollars_left=left(booking.most_cost, booking.cost, DOLLAR),
         needs_repair=attempt.repairs,
         is_last=budget.need(after_failure, turn=booking.turn) is not None,
+        is_last_today=not budget.has_attempts_today,
     )
