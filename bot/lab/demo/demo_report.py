@@ -88,10 +88,10 @@ class DemoReport:
 
     def as_table(self, seconds: float) -> str:
         """For people: whether all is well comes first."""
-        rows = [f"  {name.replace('_', ' '):<13}{getattr(self.audit, name)}" for name in COUNTS]
+        rows = [f"  {name.replace('_', ' '):<12} {getattr(self.audit, name)}" for name in COUNTS]
         rows += self._drafters()
         wild = self._variant()
-        rows += [f"  {name.replace('_', ' '):<13}{value}" for name, value in wild.items()]
+        rows += [f"  {name.replace('_', ' '):<12} {value}" for name, value in wild.items()]
         rows += [f"  state hash   {self.hash[:16]}", f"  seconds      {seconds:.1f}"]
         judged = f"{self.expected} expectations ({self.negative} of them negative)"
         head = f"All checks passed: {judged} and the log."
