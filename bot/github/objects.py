@@ -209,7 +209,7 @@ class MarkedIssue(Item):
 
     def marks(self) -> Marks:
         logins = [user.login for user in self.assignees or () if user and user.login]
-        return marks_from(logins, label_names(self.labels), self.state_reason)
+        return marks_from(logins, label_names(self.labels), self.state_reason, self.title)
 
 
 class Home(Named):

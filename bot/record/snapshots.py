@@ -71,6 +71,7 @@ class Marks:
 
     ``skills``: the digests of its labels such as ``skill:rust``. ``labels``: those of the others.
     ``not_planned``: it was closed as not planned, or as a duplicate.
+    ``discussion_title``, ``list_title``: its title is like "RFC: ...", or like "Dependency Dashboard".
     """
 
     assignees: tuple[str, ...] = ()
@@ -78,6 +79,8 @@ class Marks:
     labels: tuple[str, ...] = ()
     skills: tuple[str, ...] = ()
     not_planned: bool = False
+    discussion_title: bool = False
+    list_title: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -105,6 +105,14 @@ _TOPICS = (
 )
 """The first that matches counts: "Related tasks" are remarks."""
 
+_CITING = _words(
+    r"""affect(s|ed)?, impact(s|ed), (seen|reported|observed|mentioned|raised|discussed|found) (\w+ )?(in|by|here),
+    (also|already) (seen|reported), happen(s|ed), occurr?(s|ed|ences?), came up, same (\w+ )?(as|in), examples?,
+    (concerne|impacte|touche|affecte)e?s?, (vu|signale|observe|constate|mentionne)e?s? (\w+ )?dans, deja vue?s?,
+    exemples?"""
+)
+_LONGEST_LABEL = 4
+"""The most words of a line that is a label even without a colon."""
 
 _NUMBERING = re.compile(r"^\W*(?:[0-9][0-9.]*\)?|[IVX]+[.)])\s+")
 _INTRODUCTION = re.compile(
@@ -125,6 +133,16 @@ def topic_of(words: str) -> Topic:
             if pattern.search(text):
                 return topic
     return Topic.OTHER
+
+
+def introduces_citations(line: str) -> bool:
+    """Whether the list below ``line`` only cites its items, as below "Seen before in:" or "Related issues"."""
+    if len(line) > LONGEST:
+        return False
+    topic = topic_of(line)
+    if topic in (Topic.REMARKS, Topic.EXCLUDED):
+        return len(line.split()) <= _LONGEST_LABEL
+    return topic not in (Topic.WORK, Topic.PLAN) and bool(_CITING.search(folded(line)))
 
 
 def is_board(source: str) -> bool:

@@ -120,6 +120,8 @@ class _Reader:
         """(depth, index) of the list entries that lines may continue, outermost first."""
         self.stated = set[Mention]()
         """The dependencies that continuation lines of entries state."""
+        self.lead_in = ""
+        """The last heading or line outside a list."""
         self.criterion_number = 0
         """The last number of criteria that are counted as ``#1``, ``#2``."""
 
@@ -189,6 +191,8 @@ class _Reader:
             self.open.clear()  # Markdown joins it to the last entry, but it is not indented
         if self._is_fenced(line):
             self.found.fenced += (one for one, _ in named)
+        if not marker and not self.open:
+            self.lead_in = line.text
         if line.block is Block.HEADING:
             self._heading(line, named, find_heading_level(line, self.source))
         elif self.open and self._belongs_above(line, named, marker):
@@ -392,6 +396,8 @@ class _Reader:
         if topic is Topic.WORK:
             return False
         if any(outer in (Topic.SCOPE, Topic.REMARKS) for _, outer in self.topics):
+            return True
+        if headings.introduces_citations(self.lead_in):
             return True
         return not explicit and topic is not Topic.PLAN
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from hashlib import sha256
 
 from bot.record.snapshots import USUAL_PRIORITY, Marks
+from bot.text.sentences.titles import announces_discussion, names_standing_list
 
 _LABEL = re.compile(r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*")
 _WORDS = (
@@ -52,7 +53,9 @@ def name_digest(label: str) -> str:
     return digest(label.casefold())
 
 
-def marks_from(logins: Iterable[str], labels: Sequence[str], state_reason: object) -> Marks:
+def marks_from(
+    logins: Iterable[str], labels: Sequence[str], state_reason: object, title: str = ""
+) -> Marks:
     skills: set[str] = set()
     others: set[str] = set()
     for label in labels:
@@ -66,6 +69,8 @@ def marks_from(logins: Iterable[str], labels: Sequence[str], state_reason: objec
         tuple(sorted(others)),
         tuple(sorted(skills)),
         not_planned=state_reason in NOT_PLANNED,
+        discussion_title=announces_discussion(title),
+        list_title=names_standing_list(title),
     )
 
 

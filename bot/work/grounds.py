@@ -28,7 +28,8 @@ def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
         yield from reached(one, lambda at: work.near(at).originals)
     near = work.near(item)
     yield from (*near.closed_by, *(one.source for one in near.unconfirmed[:MOST_READ]))
-    yield from islice(filter(work.is_open, near.implemented_by), MOST_READ)
+    open_pulls = [*filter(work.is_open, near.implemented_by)]
+    yield from islice(open_pulls or near.implemented_by, MOST_READ)
     unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
     # Without open work, the parts that are done tell whether it is a finished epic.
     for one in islice(unfinished if work.open_work(item) else work.work_of(item), MOST_READ):

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from itertools import product
 
 from bot.record.link import Origin
+from bot.state.feature_tables.agents import is_mute
 from bot.state.feature_tables.claims import marked
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
@@ -31,12 +32,18 @@ def has_epic_label(item: IssueId, state: State) -> bool:
 
 
 def is_discussion(item: IssueId, state: State) -> bool:
-    return not _DISCUSSION.isdisjoint(marked(item, state).marks.labels)
+    marks = marked(item, state).marks
+    return marks.discussion_title or not _DISCUSSION.isdisjoint(marks.labels)
 
 
 def is_standing_list(issue: IssueId, graph: Graph) -> bool:
-    """Whether ``issue`` is a bot's checklist, such as a dashboard of updates, that nobody made a part of a plan."""
-    known = ENTRIES.of(graph.state).get(issue)
+    """Whether ``issue`` is a bot's checklist, dashboard or periodic report that nobody made a part of a plan."""
+    state = graph.state
+    if marked(issue, state).marks.list_title:
+        author = state.items[issue].author
+        is_ecos = state.app is not None and author.id == state.app.user
+        return is_mute(author, issue.repo, state) and not is_ecos and not graph.wholes(issue)
+    known = ENTRIES.of(state).get(issue)
     if known is None or not known.by_bot or known.criteria or graph.wholes(issue):
         return False
     return any(entry.ticked is not None for entry in known.entries)

@@ -48,6 +48,8 @@ class Why(StrEnum):
     HAS_PULL = "has-pull"
     IMPLEMENTED = "implemented"
     """An open pull request implements the issue, and would not close it."""
+    IMPLEMENTATION_MERGED = "implementation-merged"
+    """Such a pull request was merged. A person decides whether work is left."""
     TAKEN = "taken"
     OPEN_PARTS = "open-parts"
     MASTER = "master"
@@ -81,6 +83,7 @@ STATUS_OF = {
     Why.SIDE_BRANCH: Status.IN_REVIEW,
     Why.HAS_PULL: Status.IN_REVIEW,
     Why.IMPLEMENTED: Status.IN_REVIEW,
+    Why.IMPLEMENTATION_MERGED: Status.IN_REVIEW,
     Why.TAKEN: Status.IN_PROGRESS,
     Why.OPEN_PARTS: Status.IN_PROGRESS,
     Why.MASTER: Status.IN_PROGRESS,

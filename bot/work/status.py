@@ -22,6 +22,7 @@ from bot.work.closing import closings, list_issues_to_close
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import ending, is_dropped
 from bot.work.graph import reached
+from bot.work.near import NONE
 from bot.work.reasons import STATUS_OF, Reason, Standing, Status, Why
 from bot.work.references import BlockerReference, explain_references
 
@@ -125,6 +126,8 @@ class Work(DependencyGraph):
             yield Reason(Why.BARE_LIST)
         elif self.is_linked(issue) and no_work.is_finished_epic(issue, self, self._counts_as_done):
             yield Reason(Why.PARTS_DONE)
+        elif pulls := self._find_merged_implementations(issue):
+            yield Reason(Why.IMPLEMENTATION_MERGED, pulls)
 
     def _under_way(self, item: IssueId) -> Iterator[Reason]:
         state, linked = self.state, self.is_linked(item)
@@ -188,6 +191,20 @@ class Work(DependencyGraph):
         near = self.near(item)
         pulls = near.implemented_by.keys() - near.closed_by.keys()
         return tuple(sorted(pull for pull in pulls if pull != claimed and self.is_open(pull)))
+
+    def _find_merged_implementations(self, issue: IssueId) -> tuple[IssueId, ...]:
+        """Find the pull requests that implement ``issue`` and were merged since it was last opened.
+
+        They do not count while somebody has taken the issue, or another pull request is open for it.
+        """
+        state = self.state
+        pulls = self.near(issue).implemented_by if self.is_linked(issue) else NONE
+        if not pulls or taken(issue, state) or any(map(self.is_open, pulls)):
+            return ()
+        opened_at = state.since.get(issue, 0)
+        known = filter(None, map(state.items.get, pulls))
+        merged = (pull.id for pull in known if pull.state is ItemState.MERGED)
+        return tuple(sorted(pull for pull in merged if state.since.get(pull, 0) >= opened_at))
 
     def idle_days(self, item: IssueId) -> int:
         known = self.state.items.get(item)

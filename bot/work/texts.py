@@ -26,6 +26,11 @@ def taken_words(taken: Taken, language: Language) -> Markdown:
     return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MOST_LAPSES)
 
 
+def describe_unfound_causes(language: Language) -> Markdown:
+    """Say why a reference may lead nowhere, in words that fit a hidden item as well as a missing one."""
+    return TEXTS[language].unfound_causes()
+
+
 def reason_words(
     reason: Reason, name: Name, language: Language = Language.ENGLISH, words: Words | None = None
 ) -> Markdown:

@@ -172,3 +172,24 @@ def test_unknown_relation_under_dependencies_is_only_a_guess() -> None:
 )
 def test_link_with_other_words_states_the_same_as_a_number(phrase: str) -> None:
     assert said(f"{phrase} [the schema]({ADDRESS})") == said(f"{phrase} gear#1") != "gear#1"
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["Do this after #1.", "Start it after #1.", "Add a cache. Please do this once #1 is merged."],
+)
+def test_instruction_to_do_this_after_an_item_is_a_dependency(text):
+    assert said(text) == said("Depends on #1.")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Don't do this after #1.",
+        "Some browsers do this after #1.",
+        "It started to do this after #1.",
+        "It crashes if you do this after #1.",
+    ],
+)
+def test_report_of_what_happens_after_an_item_is_no_dependency(text):
+    assert said(text) != said("Depends on #1.")

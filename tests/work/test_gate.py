@@ -212,7 +212,7 @@ def test_status_says_that_a_blocker_is_not_found() -> None:
     gate = Gate()
     issue = gate.open("anna", "WAZAA", "Strap", "Blocked by FLUENSE#20")
     gate.says("anna", issue, "/ecos status")
-    assert "Check the spelling of the blocker in line 1" in gate.said(issue)[-1]
+    assert "The blocker is named in line 1" in gate.said(issue)[-1]
 
 
 def test_what_an_entry_requires_can_be_unlinked_where_no_gate_waits_for_it() -> None:

@@ -6,6 +6,9 @@ from bot.dashboard.forecast import forecast
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import reply
+from bot.record.message import StatusShown
+from tests.replica.harness import place
 from tests.work.plans import PLAN, REDEEM, SELL, STORE, PlanHarness
 
 
@@ -166,3 +169,51 @@ def test_number_in_a_table_belongs_to_the_repository_of_its_row():
     )
     assert "0 of 3 done · 0 waiting · 1 ready · 2 without an issue" in harness.read_rollup()
     assert harness.links() == {("FLUENCE#20", "part-of", PLAN)}
+
+
+def test_title_makes_a_discussion_until_it_changes():
+    harness = PlanHarness("")
+    issue = harness.open("anna", "WAZAA", "RFC: gift cards")
+    assert "a discussion" in harness.explain(issue)
+
+    home = place(issue)
+    harness.act(acts.EditIssue("anna", home.repo, home.number, title="Gift cards"))
+    assert harness.explain(issue) == "ready"
+
+
+def test_dashboard_without_boxes_is_no_work_only_if_a_bot_keeps_it():
+    harness = PlanHarness("")
+    of_bot = harness.open("renobot", "WAZAA", "Dependency Dashboard", "Nothing is pending.")
+    of_person = harness.open("anna", "WAZAA", "Sales dashboard", "Build it.")
+    assert "standing list" in harness.explain(of_bot)
+    assert harness.explain(of_person) == "ready"
+
+
+def test_status_of_a_plan_lists_the_entries_that_name_nothing():
+    harness = PlanHarness("- [ ] #32\n- [ ] #244 Coupons")
+    harness.says("anna", PLAN, "/ecos status")
+    assert "- line 2" in harness.said(PLAN)[-1]
+    assert "Coupons" not in harness.said(PLAN)[-1]  # The thread is public.
+
+    terminal = Audience(harness.state, harness.history.text, "", now=harness.now)
+    assert "- line 2: `#244 Coupons`" in reply((StatusShown(harness.id(PLAN)),), terminal)
+
+
+def test_status_does_not_say_that_an_unmerged_pull_request_closed_the_issue():
+    harness = PlanHarness("")
+    pull = harness.pull("Closes #32")
+    harness.says("anna", STORE, "/ecos status")
+    assert "- would be closed by" in harness.said(STORE)[-1]
+
+    harness.close(pull)
+    harness.says("anna", STORE, "/ecos status")
+    assert "- was to be closed by" in harness.said(STORE)[-1]
+    assert "· closed without merging" in harness.said(STORE)[-1]
+
+
+def test_advice_on_an_unresolved_blocker_allows_for_a_hidden_repository():
+    harness = PlanHarness("")
+    harness.rewrite("anna", STORE, "Blocked by vault#7")
+    harness.says("anna", STORE, "/ecos status")
+    assert "a repository that may not be named here (`ecos doctor`" in harness.said(STORE)[-1]
+    assert "remove" not in harness.said(STORE)[-1]

@@ -189,8 +189,6 @@ def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
     for cause in row.waiting:
         reason = f"parked: {cause.parked}" if cause.parked else "not decided yet"
         yield f"waiting: {cause.cause}, received as entry {cause.received}; {reason}"
-    if row.comment:
-        yield f"my comment here is {row.comment}"
     name = ref_of(found.state, row.item) or row.item
     if row.links:
         yield f"who linked what, and where: {program_name()} why '{name}'"

@@ -118,6 +118,7 @@ class Contents:
                 STATUS_OF[reason.why] in (Status.ON_HOLD, Status.DROPPED)
                 or reason.why
                 in (Why.WAITS_FOR_DROPPED, Why.UNRESOLVED, Why.SIDE_BRANCH, Why.UPSTREAM)
+                or reason.why is Why.IMPLEMENTATION_MERGED
                 or (reason.taken and reason.taken.stage in (Stage.STUCK, Stage.MERGED))
             ):
                 audience = self.plan.audience

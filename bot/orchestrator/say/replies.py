@@ -46,15 +46,17 @@ from bot.record.message import (
 from bot.record.observed import Lacks
 from bot.registry import Registry, derived
 from bot.state import repo_settings
+from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Language, Relation, Visibility
+from bot.work.endings import ending
 from bot.work.plan import progress
 from bot.work.reasons import Why
 from bot.work.references import BlockerReference
-from bot.work.texts import reasons_words, status_words
+from bot.work.texts import describe_unfound_causes, reasons_words, status_words
 
 BODY_LIMIT = 60_000
 """Code points of one comment; GitHub refuses more than 65,536 and the marker needs room."""
@@ -175,7 +177,12 @@ def _status(message: StatusShown, audience: Audience) -> str:
         state=say.state(value=known.state.value) if known else "",
         work=_standing(item, audience) if known else "",
     )
-    mentions = "\n\n".join(filter(None, (_unfound(item, audience), _unconfirmed(item, audience))))
+    notices = (
+        _unfound(item, audience),
+        _list_unfound_entries(item, audience),
+        _unconfirmed(item, audience),
+    )
+    mentions = "\n\n".join(filter(None, notices))
     if known is None and not links and not mentions:
         return say.unknown(name=audience.name(item))
     if not links:
@@ -194,8 +201,7 @@ def _standing(item: IssueId, audience: Audience) -> Markdown:
     found = progress(item, audience.work)
     counted = found.items or item in audience.work.masters
     reasons = standing.reasons
-    if audience.where is not None and audience.where.visibility is Visibility.PUBLIC:
-        # The words may name a private repository, and a reply would outlast their correction.
+    if not _may_quote_references(audience):
         reasons = tuple(
             replace(reason, quotes=()) if reason.why is Why.UNRESOLVED else reason
             for reason in reasons
@@ -208,12 +214,19 @@ def _standing(item: IssueId, audience: Audience) -> Markdown:
     )
 
 
+def _may_quote_references(audience: Audience) -> bool:
+    """Not in public: the words may name a private repository, and a reply would outlast their correction."""
+    return audience.where is None or audience.where.visibility is not Visibility.PUBLIC
+
+
 def _row(item: IssueId, link: Link, audience: Audience) -> str:
     other = other_end(link, item)
     if link.relation is Relation.RELATES:
         link = audience.work.find_part_link(item, other) or link
-    known = audience.state.items.get(other)
-    state = f" · {TEXTS[audience.language].state(value=known.state.value)}" if known else ""
+    known, say = audience.state.items.get(other), TEXTS[audience.language]
+    state = f" · {say.state(value=known.state.value)}" if known else ""
+    if ending(other, audience.state) is Why.UNMERGED:
+        state = f" · {say.unmerged()}"
     return f"- {phrase(item, link, audience)}{audience.title(other)}{state}"
 
 
@@ -226,7 +239,30 @@ def _unfound(item: IssueId, audience: Audience) -> str:
     found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
     named = (one for one in found if one.words and one.cause is not Cause.LATE)
     count = sum(not one.inverse for one in named)
-    return TEXTS[audience.language].unfound(count=count) if count else ""
+    causes = describe_unfound_causes(audience.language)
+    return TEXTS[audience.language].unfound(count=count, causes=causes) if count else ""
+
+
+def _list_unfound_entries(plan: IssueId, audience: Audience) -> str:
+    """List the entries of ``plan`` whose item is missing or hidden. They have no link that could show them."""
+    entries = [entry for entry in audience.work.listing(plan).entries if entry.unresolved]
+    if not entries:
+        return ""
+    say = TEXTS[audience.language]
+    source = audience.words(ENTRIES.of(audience.state)[plan].text)
+    if source is None:
+        return ""
+    rows = [
+        say.unfound_entry(
+            line=source.count("\n", 0, entry.start) + 1,
+            words=Markdown(quoted(words)) if _may_quote_references(audience) else "",
+        )
+        for entry, words in zip(entries, audience.tasks(plan, entries), strict=True)
+    ]
+    return say.unfound_entries(
+        rows=map(Markdown, listed(rows, audience, PARTLY)),
+        causes=describe_unfound_causes(audience.language),
+    )
 
 
 def _describe_place(reference: BlockerReference, audience: Audience) -> Markdown:

@@ -7,7 +7,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.text.relations import canonical_word
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import FOREVER, Instant, IssueId
+from bot.vocabulary import FOREVER, Instant, IssueId, Relation
+from bot.work.endings import is_dropped
 
 TEXTS = Texts(__file__)
 ROWS = 50
@@ -19,7 +20,12 @@ SHARE = 20_000
 def phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:
     """The link from the side of ``item``, with the name of the other end."""
     inward = link.source != item
-    verb = TEXTS[audience.language].verb(relation=link.relation.value, inward=inward)
+    say = TEXTS[audience.language]
+    verb = say.verb(relation=link.relation.value, inward=inward)
+    if inward and link.relation is Relation.CLOSES:
+        open_ends = [audience.work.is_open(end) for end in (link.source, link.target)]
+        if any(open_ends) or is_dropped(link.source, audience.state):
+            verb = say.not_closed_by(pending=all(open_ends))
     return Markdown("{} {}").format(verb, audience.name(link.source if inward else link.target))
 
 

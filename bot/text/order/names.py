@@ -3,10 +3,10 @@
 import re
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.text.entries import Node
-from bot.text.mentions import read_reference
+from bot.text.mentions import Mention, read_reference
 from bot.text.order.sections import Section
 from bot.text.relations import Grammar, folded
 
@@ -31,6 +31,8 @@ _NO_WORDS = re.compile(rf"(?<![\w./-]){_ITEM}|[^\w#]")
 
 _MOST_NAMESAKES = 50
 """A name that more sections have means nothing."""
+_LONGEST_RANGE = 50
+"""The most items between the ends of a range."""
 
 Nodes = tuple[Node, ...]
 Pair = tuple[Nodes, Nodes]
@@ -147,8 +149,13 @@ class Names:
         return tuple(position for section in sections for position in section.work)
 
 
-def _list_between(first: Node, last: Node) -> Sequence[int]:
-    """List the entries inside a range such as "A1–A4"."""
+def _list_between(first: Node, last: Node) -> Sequence[Node]:
+    """List the entries inside a range such as "A1–A4", or the items inside "#1–#4"."""
     if isinstance(first, int) and isinstance(last, int):
         return range(first + 1, last)
+    if isinstance(first, Mention) and isinstance(last, Mention):
+        numbers = range(first.number + 1, last.number)
+        is_same_repository = last.folded()[:2] == first.folded()[:2]
+        if is_same_repository and len(numbers) <= _LONGEST_RANGE:
+            return [replace(first, number=number) for number in numbers]
     return ()

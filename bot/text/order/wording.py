@@ -32,6 +32,11 @@ _NOT_UNTIL = compile_words(
     (?P<work>(?: [^ ,;]{1,40}){0,3}?) (?:until|before|avant|qu['’]apres)\b"""
 )
 """Matches "do not start A2 until", which says "A2 after"."""
+_THEN_START = compile_words(
+    r"""^(?P<first>\W*(?:after|apres) [^,]{0,80}[0-9]), (?P<work>[^,]{0,80}[0-9])
+    (?= (?:(?:can|may|will|peut|peuvent) )?(?:start|begin|be started|commenc|demarr))"""
+)
+"""Matches "After A1, A2 can start", whose comma does not join a list."""
 _DENIAL = compile_words(
     r"(?:\b(?:not|no|never|without|ne|sans|pas|ideally|maybe)\b|n['’]t)[^,;:.()]{0,20}$"
 )
@@ -75,7 +80,8 @@ def read_dependencies(passage: Passage, names: Names) -> Iterator[Pair]:
 
 
 def _split_clauses(text: str) -> Iterator[str]:
-    for sentence in SENTENCE_END.split(text):
+    for written in SENTENCE_END.split(text):
+        sentence = _THEN_START.sub(r"\g<first> is done, \g<work>", written)
         begin = 0
         for joint in _NEW_SUBJECT.finditer(sentence):
             if _RELATION.search(sentence, begin, joint.start()):

@@ -64,6 +64,7 @@ _BEFORE = (
         ),
         NEEDS,
     ),
+    (rf"^(?:please )?(?:do|start) (?:this(?: one)?|it) (?:after|once){_KIND}$", NEEDS),
     (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", NEEDED),
     (r"\b(?:required|needed|necessary) (?:to simplify|as part of|before)$", NEEDED),
     (

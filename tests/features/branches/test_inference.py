@@ -97,8 +97,36 @@ def test_inferred_link_is_no_work_holds_no_gate_and_closes_nothing() -> None:
     gate.does(acts.CloseIssue, "anna", "FLUENCE#20")
 
     assert (pull, "implements", ISSUE) in gate.links()
-    assert status_of(gate) is Status.READY
+    assert status_of(gate) is Status.IN_REVIEW
     assert not for_readers(gate.state, None).work_of(gate.id(ISSUE))
+
+
+def test_issue_stays_in_review_after_the_merge_until_it_is_unlinked() -> None:
+    gate = Gate()
+    pull = open_pull(gate, "Sweep (#31)")
+    gate.merge(pull)
+    gate.says("anna", ISSUE, "/ecos status")
+    assert "still open after" in gate.said(ISSUE)[-1]
+    assert ISSUE not in gate.ready()
+    assert status_of(import_anew(gate)) is Status.IN_REVIEW
+
+    gate.says("anna", pull, "/ecos unlink #31")
+    assert status_of(gate) is Status.READY
+
+
+def test_issue_that_is_reopened_after_the_merge_is_ready() -> None:
+    gate = Gate()
+    gate.merge(open_pull(gate, "Sweep (#31)"))
+    gate.does(acts.CloseIssue, "anna", ISSUE)
+    gate.wait(60_000)
+    gate.does(acts.ReopenIssue, "anna", ISSUE)
+    assert status_of(gate) is Status.READY
+
+
+def test_issue_is_ready_again_if_its_pull_request_is_dropped() -> None:
+    gate = Gate()
+    gate.does(acts.CloseIssue, "anna", open_pull(gate, "Sweep (#31)"))
+    assert status_of(gate) is Status.READY
 
 
 def test_why_names_the_title_and_unlink_outlasts_an_edit_of_the_description() -> None:
