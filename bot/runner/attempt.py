@@ -134,7 +134,7 @@ class Attempt:
         failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
         saved = replace(self._files.read(), failure=failure, output=result.output)
         if result.ending is Ending.PULL_REQUEST:
-            saved = replace(saved, broke_off=False, text_digest="")
+            saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
         self._files.write(replace(saved, unpushed_turn=self.job.turn if held_up else None))
 
     async def _attempt(self) -> Result:
@@ -245,7 +245,9 @@ class Attempt:
         if unfinished := await self._assess(workspace):
             await self.claim.check()
             return unfinished
-        if self._files.read().misses_edit:
+        if ended.kind == "exited":
+            self._update(misses_edit=False)
+        elif self._files.read().misses_edit:
             detail = f"{ended.detail}, so the work may not fit the edited issue"
             return Result(Ending.CRASHED, detail)
         may_merge = ended.kind == "exited"
@@ -270,10 +272,7 @@ class Attempt:
         self.claim.kept_in = str(workspace.path)
         self.claim.begin_stage("agent", "working")
         ended = await supervise.run_agent(self._launch(workspace), prompt, self.claim.progress)
-        if ended.kind == "exited":
-            self._update(error="", misses_edit=False)
-        else:
-            self._update(error=ended.detail)
+        self._update(error="" if ended.kind == "exited" else ended.detail)
         return ended
 
     async def _blame_profile(
@@ -287,7 +286,11 @@ class Attempt:
             job = replace(job, minutes=job.minutes - progress.alive / 60)
         if job.dollars is not None:
             job = replace(job, dollars=job.dollars - (progress.dollars or 0))
-        fault = await self._blame.judge_agent(job, ended, did_work=did_work, is_last=self._is_last)
+        # Some agents exit as if all were well in an outage, which must not pass for having read an edit.
+        accepts_edit = ended.kind == "exited" and self._files.read().misses_edit
+        fault = await self._blame.judge_agent(
+            job, ended, did_work=did_work, is_decisive=self._is_last or accepts_edit
+        )
         if fault and not did_work and progress.dollars is None:
             progress.dollars = (
                 0  # It did not reach its model, and must not be charged its whole allowance.

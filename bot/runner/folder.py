@@ -51,7 +51,7 @@ class Saved:
     text_digest: str = ""
     """Of the issue as the last agent got it, until its work is published."""
     misses_edit: bool = False
-    """The issue was edited after the work was done, and each agent since has broken off."""
+    """The issue was edited after the work was done, and no agent has finished since."""
 
     def is_outdated(self, text_digest: str) -> bool:
         """Whether the unpublished work was done for another text of the issue than that with this digest."""

@@ -1,12 +1,18 @@
 """The runner finds out by trying whose failure an attempt is. The agents are shell scripts."""
 
+import dataclasses
+
 import pytest
+from msgspec.structs import replace
 
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
+from bot.runner.blame.base_watch import BaseWatch
+from bot.runner.git.base_copy import Base
 from bot.vocabulary import RepoName
+from tests.runner.test_attempts import ecos
 
 pytestmark = pytest.mark.anyio
 long = pytest.mark.long
@@ -76,6 +82,47 @@ async def test_no_trial_starts_after_the_days_last_attempt(machine):
 
 
 @long
+async def test_outage_that_interrupts_the_last_attempt_publishes_nothing(machine):
+    agent = "grep -q ecos-trial || touch half.txt; echo Bad Gateway; exit 1"
+    assert await machine.run_once(agent, attempts=1) == ["agent-failed"]
+    assert (machine.lab.pulls(), await list_runs(machine)) == ({}, [(0, None)])
+
+
+@long
+async def test_outage_that_looks_like_an_answer_does_not_pass_for_reading_an_edit(machine):
+    assert await machine.run_once(WORK, "test ! -e 1.txt", daily_attempts=1) == ["tests-failed"]
+    machine.lab.act(acts.EditIssue(USER, API, 1, body="With an index."))
+    assert await machine.run_once("echo Please retry later") == ["agent-failed"]
+
+    await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=False))
+    agent = f"grep -q 'The issue was edited' && {WORK}"
+    assert await machine.run_once(agent) == ["pull-request"]
+
+
+@long
+async def test_outage_gives_back_a_repair_that_only_merged_the_base(machine):
+    assert await machine.run_once(WORK) == ["pull-request"]
+    machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
+    machine.lab.comment("shop/api#2", "/ecos repair")
+    assert await machine.run_once("echo Please retry later") == ["pull-request", "agent-failed"]
+    (run,) = (await machine.parts.bot.call(LIST, runs.List())).runs
+    assert (run.turns, run.needs) == (0, None)
+
+
+@long
+async def test_retry_releases_what_failures_hold_and_leaves_a_stop(machine):
+    stopped = machine.lab.open("api", "Add an index")
+    agent = "grep -q ecos-trial && touch ecos-trial.txt"
+    assert await machine.run_once(agent, attempts=1) == ["crashed"] * 2
+    machine.lab.comment(stopped, "/ecos stop")
+    await machine.lab.stage.rest()
+
+    assert await ecos(machine.lab, "retry", PROFILE) == (0, "Released shop/api#1\n")
+    assert await machine.run_once(WORK, attempts=1) == ["pull-request"]
+    assert list(machine.lab.pulls()) == ["shop/api#1"]
+
+
+@long
 async def test_outage_does_not_charge_an_unknown_cost(machine):
     assert await machine.run_once("exit 1", dollars=2) == ["agent-failed"]
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0
@@ -90,6 +137,25 @@ async def test_failing_base_costs_one_agent_and_ends_with_a_new_commit(machine):
     machine.lab.act(acts.WriteFile(USER, API, "broken", None))
     assert await machine.run_once(agent, PASSES_WITHOUT_BROKEN) == ["pull-request"] * 2
     assert count_starts(machine) == 2
+
+
+@long
+async def test_wait_for_the_base_ends_without_the_clone_and_with_a_renamed_default_branch(machine):
+    machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
+    machine.configure(test=(("true",),))
+    old_remote = replace(await machine.parts.pulls.remote(API), default_branch="old")
+    watch = BaseWatch(machine.parts, "laptop")
+    watch.note_failure(Base("shop/api", old_remote, "old", commit=""))
+    assert await watch.try_again([runs.WaitingRepository(name="shop/api", faults=1, is_due=True)])
+
+
+@long
+async def test_base_that_cannot_be_tried_is_reported_once(machine):
+    events = []
+    watch = BaseWatch(dataclasses.replace(machine.parts, report=events.append), "laptop")
+    gone = runs.WaitingRepository(name="shop/gone", faults=1, is_due=True)
+    assert not await watch.try_again([gone, gone])
+    assert ["your token cannot read it" in event.detail for event in events] == [True]
 
 
 @long

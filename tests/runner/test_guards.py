@@ -103,7 +103,8 @@ async def test_edit_during_the_tests_reaches_the_agent_before_the_push(
     await attempt.claim.end(result)
     assert (result.ending, lab.pulls()) == (Ending.CRASHED, {})
 
-    attempt = await machine.claim_issue(f"cat > '{tmp_path}/prompt'; {report}")
+    agent = f"cat >> '{tmp_path}/prompt'; [ -e table.txt ] || touch ecos-trial.txt; {report}"
+    attempt = await machine.claim_issue(agent)
     assert (await attempt.run()).ending is Ending.PULL_REQUEST
     prompt = (tmp_path / "prompt").read_text("utf-8")
     assert "> With an index." in prompt

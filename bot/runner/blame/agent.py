@@ -63,9 +63,12 @@ class AgentFailures:
         return self._read().outage
 
     async def blame_profile(
-        self, attempt: FailedAttempt, trial: Trial, *, did_work: bool, is_last: bool
+        self, attempt: FailedAttempt, trial: Trial, *, did_work: bool, is_decisive: bool
     ) -> list[int]:
-        """Return the tokens of the attempts that the profile's fault has ended; none if ``attempt`` counts."""
+        """Return the tokens of the attempts that the profile's fault has ended; none if ``attempt`` counts.
+
+        ``is_decisive``: if it counts, a hold or a push follows that no later trial could take back.
+        """
         async with self._edit() as history:
             if history.is_hard(attempt):
                 return []
@@ -75,7 +78,8 @@ class AgentFailures:
             if is_known and history.excused < FAILURES_PER_TRIAL:
                 history.excused += 1
                 return alike
-            if did_work or not (is_last or len(alike) > 1):
+            is_repeated = not did_work and len(alike) > 1
+            if not (is_decisive or is_repeated):
                 return []
             failure = await trial(attempt.item)
             if failure is None:

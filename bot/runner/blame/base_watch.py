@@ -15,6 +15,7 @@ from bot.runner.blame.base import try_base
 from bot.runner.git.base_copy import Base
 from bot.runner.git.clone import ORIGIN
 from bot.runner.parts import Event, Parts
+from bot.runner.pulls import Remote
 from bot.vocabulary import RepoName
 
 FETCH_SECONDS = 5
@@ -39,6 +40,7 @@ class BaseWatch:
         self._parts = parts
         self._runner = runner
         self._watched: dict[str, _Watched] = {}
+        self._untried: set[str] = set()
         self._turn = asyncio.Lock()
 
     @property
@@ -61,14 +63,21 @@ class BaseWatch:
             for repository in waiting:
                 try:
                     has_passed |= await self._try_if_due(repository)
-                except (Outage, OSError, CannotStart):
-                    continue  # The repository still waits, and the next round tries again.
+                except (Outage, OSError, CannotStart) as error:
+                    self._report_error(repository.name, error)
         return has_passed
+
+    def _report_error(self, name: str, error: Exception) -> None:
+        """Say why the base of ``name`` was not tried. Each round tries again, so it is said only once in a row."""
+        if name not in self._untried:
+            self._untried.add(name)
+            detail = f"{name} still waits, since its base could not be tried: {error}"
+            self._parts.report(Event(event="notice", detail=self._parts.secrets().mask(detail)))
 
     async def _try_if_due(self, repository: runs.WaitingRepository) -> bool:
         name, profile = repository.name, self._parts.profile
         if name not in self._watched:
-            remote = await self._parts.pulls.remote(RepoName(*name.split("/")))
+            remote = await self._fetch_remote(name)
             self.note_failure(Base(name, remote, remote.default_branch, commit=""), profile)
         watched = self._watched[name]
         is_same_profile = profile == watched.profile
@@ -77,18 +86,26 @@ class BaseWatch:
         if not is_same_profile:
             watched.profile, watched.base = profile, replace(watched.base, commit="")
         watched.fetched = time.monotonic()
-        base = await self._fetch_newest(watched.base)
         is_due = repository.is_due and repository.faults != watched.faults
+        # The default branch may have another name by now.
+        remote = await self._fetch_remote(name) if is_due else watched.base.remote
+        base = await self._fetch_newest(replace(watched.base, remote=remote))
         if base == watched.base and not is_due:
             return False
         has_passed = await self._try_and_report(base)
+        self._untried.discard(name)
         watched.base = base
         watched.faults = repository.faults
         return has_passed
 
+    async def _fetch_remote(self, name: str) -> Remote:
+        return await self._parts.pulls.remote(RepoName(*name.split("/")))
+
     async def _fetch_newest(self, base: Base) -> Base:
         """Return ``base`` as GitHub has it now. The default branch stands in for one that was deleted."""
-        refs = await self._parts.workspaces.get_clone(base.remote).fetch(base.remote, base.branch)
+        clone = self._parts.workspaces.get_clone(base.remote)
+        clone.make_folder()  # A person may have removed the clone meanwhile.
+        refs = await clone.fetch(base.remote, base.branch)
         branch = base.branch if ORIGIN + base.branch in refs else base.remote.default_branch
         return replace(base, branch=branch, commit=refs[ORIGIN + branch])
 

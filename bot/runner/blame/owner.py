@@ -38,7 +38,7 @@ class Blame:
         self._trial_progress = trial_progress
 
     async def judge_agent(
-        self, job: launch.Job, ended: supervise.Ending, *, did_work: bool, is_last: bool
+        self, job: launch.Job, ended: supervise.Ending, *, did_work: bool, is_decisive: bool
     ) -> Result | None:
         """Call it after each agent. ``job`` has what is left of the attempt's time and money."""
         item, trial = self._job.item, partial(self._run_trial, job)
@@ -47,7 +47,7 @@ class Blame:
             return None
         attempt = FailedAttempt(item, self._job.token, describe_agent_failure(ended, job))
         tokens = await self._failures.blame_profile(
-            attempt, trial, did_work=did_work, is_last=is_last
+            attempt, trial, did_work=did_work, is_decisive=is_decisive
         )
         if not tokens:
             return None

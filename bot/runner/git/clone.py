@@ -16,6 +16,7 @@ from bot.runner.git.program import Git, GitFailed, names, shown
 from bot.runner.git.record import Record
 from bot.runner.pulls import Remote
 from bot.system.files import remove_file, remove_tree, replace_file
+from bot.system.private_files import make_private_folder
 from bot.text.secrets import Secrets
 
 PREFIX = "ecos/"
@@ -78,6 +79,10 @@ class Clone:
         self._fetched: dict[tuple[str, ...], tuple[int, dict[str, str]]] = {}
         self.git = self._here(git)
         """For commands that only read."""
+
+    def make_folder(self) -> None:
+        make_private_folder(self.folder.parent)
+        make_private_folder(self.folder)
 
     def _here(self, git: Git) -> Git:
         return git.at(self.folder, GIT_DIR=str(self.path)).with_settings(_SETTINGS)

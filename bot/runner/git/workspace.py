@@ -32,7 +32,6 @@ from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import Tree
 from bot.runner.pulls import Pulls, Remote
 from bot.system.files import remove_file, remove_tree, replace_file
-from bot.system.private_files import make_private_folder
 from bot.system.terminal import join
 from bot.vocabulary import IssueRef
 
@@ -170,8 +169,7 @@ class Workspace:
     @asynccontextmanager
     async def _step(self, what: str) -> AsyncIterator[Git]:
         try:
-            make_private_folder(self._clone.folder.parent)
-            make_private_folder(self._clone.folder)
+            self._clone.make_folder()
             async with self._owner.git.locked(self.path.with_suffix(".lock")) as git:
                 self._load()
                 yield git

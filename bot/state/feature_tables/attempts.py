@@ -61,6 +61,8 @@ class Attempt:
     time: int = 0
     cost: int | None = None
     estimated: bool = False
+    broke_off: bool = False
+    """The agent did not finish the work that was pushed."""
 
 
 class Need(StrEnum):

@@ -125,7 +125,7 @@ class AttemptReported(Fact):
 
 @kind("attempt-ended")
 class AttemptEnded(Fact):
-    """``time``, ``cost`` and ``estimated``: as in ``Attempt``."""
+    """``time``, ``cost``, ``estimated`` and ``broke_off``: as in ``Attempt``."""
 
     item: IssueId
     profile: str
@@ -135,6 +135,7 @@ class AttemptEnded(Fact):
     cost: int | None
     estimated: bool = False
     pull: IssueId | None = None
+    broke_off: bool = False
 
 
 @kind("attempt-charged")
@@ -239,6 +240,7 @@ def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
             time=fact.time,
             cost=fact.cost,
             estimated=fact.estimated,
+            broke_off=fact.broke_off,
         )
         if attempt.token == fact.token
         else attempt
@@ -276,7 +278,7 @@ def _give_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant
     run = AGENT_RUNS.of(branch).get(fact.item)
     if run is None or (old := attempt_in(run, fact.profile, fact.token)) is None:
         return
-    new = replace(old, ending=Ending.AGENT_FAILED)
+    new = replace(old, ending=Ending.AGENT_FAILED, broke_off=False)
     run = replace(
         run,
         attempts=tuple(new if attempt is old else attempt for attempt in run.attempts),

@@ -187,8 +187,9 @@ def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
     estimated = cost is None and time > 0 and not refused and booking.largest_allowance is not None
     cost = booking.largest_allowance if estimated else cost
     pull = call.pull if call.ending is Ending.PULL_REQUEST else None
+    broke_off = call.broke_off and pull is not None
     return AttemptEnded(
-        booking.item, call.profile, call.token, call.ending, time, cost, estimated, pull
+        booking.item, call.profile, call.token, call.ending, time, cost, estimated, pull, broke_off
     )
 
 
@@ -236,8 +237,14 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
 def _give_back(call: EndCalled, state: State) -> Iterator[Fact]:
     for item, token in dict.fromkeys(call.given_back):
         attempt = attempt_in(AGENT_RUNS.of(state).get(item), call.profile, token)
-        if attempt is not None and attempt.ending in _MAY_BE_OUTAGES:
+        if attempt is not None and _may_be_outage(attempt):
             yield AttemptGivenBack(item, call.profile, token)
+
+
+def _may_be_outage(attempt: Attempt) -> bool:
+    """Whether an outage can have ended ``attempt``. A repair may still have published a merge of its base."""
+    is_unfinished_repair = bool(attempt.repairs) and attempt.broke_off
+    return attempt.ending in _MAY_BE_OUTAGES or is_unfinished_repair
 
 
 def _delivered(pull: IssueId, item: IssueId, claim: Claim | None, state: State) -> Iterator[Fact]:

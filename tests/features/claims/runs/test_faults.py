@@ -40,6 +40,18 @@ def test_attempt_that_was_refused_for_its_content_is_not_given_back():
     assert count_attempts(harness) == [1]
 
 
+@pytest.mark.parametrize(("broke_off", "turns"), [(True, 0), (False, 1)])
+def test_published_repair_is_given_back_only_if_its_agent_did_not_finish(broke_off, turns):
+    harness = RunHarness()
+    harness.deliver(harness.job())
+    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    first = harness.job()
+    harness.end(first, Ending.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
+    harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
+    harness.end(harness.job(), Ending.AGENT_FAILED, give_back=(first.token,))
+    assert harness.listing().runs[0].turns == turns
+
+
 def test_one_failing_issue_lets_another_start_and_two_pause_the_profile():
     harness = RunHarness(3)
     first = harness.job()

@@ -47,6 +47,14 @@ def figures(harness: RunHarness, since: int = 0) -> Values:
     return found.total
 
 
+def test_table_says_that_published_work_is_unfinished():
+    harness = RunHarness()
+    harness.end(harness.job(), Ending.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
+    harness.wait(10 * MINUTE)
+    (text,) = shown(harness)
+    assert "| pull request opened, but the agent did not finish |" in text
+
+
 def test_a_short_run_costs_one_write() -> None:
     harness = RunHarness()
     before, job = len([*harness.deeds()]), harness.job()
@@ -147,8 +155,8 @@ def test_a_transferred_issue_has_one_comment() -> None:
 @pytest.mark.parametrize(
     ("ending", "said"),
     [
-        (Ending.SIGN_IN, f"is not signed in. Sign in, and run `ecos run resume {PROFILE}`"),
-        (Ending.SIGNING, "the commit could not be signed"),
+        (Ending.SIGN_IN, f"`{PROFILE}` is paused: it was not signed in"),
+        (Ending.SIGNING, "could not be signed. Unlock your signing key"),
         (Ending.PUSH_FAILED, "the push or the pull request failed"),
     ],
 )

@@ -60,6 +60,7 @@ def _row(attempt: Attempt, audience: Audience) -> Markdown:
         began=minute(attempt.began),
         time=f"{minutes} min" if minutes else f"{seconds} s",
         ending=attempt.ending or "",
+        broke_off=attempt.broke_off,
     )
 
 
