@@ -16,7 +16,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.log import add_to_log
+from bot.runner.agents.log import TAIL, add_to_log
 from bot.runner.blame.owner import Blame
 from bot.runner.blame.trial import prepare_trial
 from bot.runner.claim import Claim
@@ -238,6 +238,8 @@ class Attempt:
             self.claim.begin_stage("judge", "testing")
         changes = await workspace.collect()
         did_work = changes.edited and changes.commit != before
+        if not (changes.edited or changes.findings):
+            self.claim.kept_in = ""
         if fault := await self._blame_profile(workspace, ended, did_work=did_work):
             return fault
         if ended.kind == "silent":
@@ -292,9 +294,8 @@ class Attempt:
             job, ended, did_work=did_work, is_decisive=self._is_last or accepts_edit
         )
         if fault and not did_work and progress.dollars is None:
-            progress.dollars = (
-                0  # It did not reach its model, and must not be charged its whole allowance.
-            )
+            # It did not reach its model, and must not be charged its whole allowance.
+            progress.dollars = 0
         if fault:
             self.claim.kept_in = ""
         return fault
@@ -347,7 +348,7 @@ class Attempt:
                 is_idle = bool(self.job.turn) and not (changes.edited or passed_before)
                 if not changes.files or (is_idle and not (may_merge and workspace.merges_base)):
                     await self.claim.check()  # it may have asked a question
-                    return Result(Ending.NO_CHANGE, "nothing was changed")
+                    return self._report_no_change()
                 if failure := await self._set_up(workspace):
                     return failure
                 evidence = await self._gather_evidence(workspace)
@@ -360,6 +361,14 @@ class Attempt:
             await self.claim.check()
             return Result(Ending.REFUSED, str(refusal))
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
+
+    def _report_no_change(self) -> Result:
+        """Pass on the agent's summary, which may say why, to the log and to the next prompt."""
+        summary = self._parts.find_summary(self.job).read_text(self.job.turn)
+        summary = self._parts.secrets(self.job).mask(summary)[:TAIL]
+        if summary:
+            add_to_log(self._files.log, f"--- its summary:\n{summary}")
+        return Result(Ending.NO_CHANGE, "nothing was changed", summary)
 
     async def _gather_evidence(self, workspace: Workspace) -> Evidence:
         return Evidence(

@@ -10,7 +10,7 @@ class Result(NamedTuple):
     ending: Ending
     detail: str
     output: str = ""
-    """Of the set-up or test command, for the next prompt."""
+    """For the next prompt: that of the set-up or test command, or why the agent changed nothing."""
     pull_request: int | None = None
     broke_off: bool = False
     """What was pushed answers no request for changes."""

@@ -166,6 +166,18 @@ async def test_other_failure_than_the_bases_counts(machine):
 
 
 @long
+async def test_random_output_does_not_hide_a_failing_base(machine):
+    test = "echo FAILED test_old; mktemp -u | tr 0-9 a-j; false"
+    assert await machine.run_once(WORK, test) == ["base-failed"]
+
+
+@long
+async def test_reason_for_changing_nothing_reaches_the_next_agent(machine):
+    agent = f"grep -q '^> It exists' && {WORK}; printf 'BEGIN SUMMARY\\nIt exists\\nEND SUMMARY\\n'"
+    assert await machine.run_once(agent) == ["no-change", "pull-request"]
+
+
+@long
 async def test_tests_that_are_written_first_may_fail_on_the_base(machine):
     machine.configure(tests_first=True)
     assert await machine.run_once(WORK, "false", attempts=1) == ["tests-failed"]

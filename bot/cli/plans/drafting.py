@@ -68,7 +68,7 @@ def send(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
 
 def show_reply(reply: Reply) -> None:
     if "draft" not in reply:
-        show_markdown(reply["message"])
+        show_markdown(reply["message"] or "Done.")  # In a thread, a reaction says that.
     elif reply.get("waiting"):
         show(reply["message"], err=True)
     else:

@@ -50,6 +50,11 @@ def is_contained(on_base: Failure, on_work: Failure) -> bool:
     return on_base.ending == on_work.ending and shared >= _SHARE_OF_LINES * len(last_lines)
 
 
+def keep_stable_lines(first: Failure, second: Failure) -> Failure:
+    """Return ``first`` without the lines that a second run of the same program did not repeat."""
+    return Failure(first.ending, tuple(line for line in first.lines if line in second.lines))
+
+
 def is_same_error(first: Failure, second: Failure) -> bool:
     """Whether two agents ended alike, with similar last words."""
     if first.ending != second.ending:

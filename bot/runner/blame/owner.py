@@ -18,6 +18,7 @@ from bot.runner.blame.likeness import (
     describe_agent_failure,
     describe_failure,
     is_contained,
+    keep_stable_lines,
 )
 from bot.runner.blame.trial import prepare_trial, run_trial
 from bot.runner.git.base_copy import Base
@@ -66,7 +67,8 @@ class Blame:
         if self._job.despite_base:
             return None
         if workspace.commit == workspace.base_commit:  # It ran on the base.
-            return Result(Ending.SETUP_FAILED, ended.detail, base=self._find_base(workspace))
+            detail = f"{ended.detail} on {workspace.base}, so this does not count"
+            return Result(Ending.SETUP_FAILED, detail, base=self._find_base(workspace))
         return await self._compare_with_base(workspace, ended, with_tests=False)
 
     async def judge_tests(self, workspace: Workspace, ended: supervise.Ending) -> Result | None:
@@ -79,8 +81,17 @@ class Blame:
     ) -> Result | None:
         job, base = self._parts.launch(self._job, workspace), self._find_base(workspace)
         found = await try_base(self._parts, base, job.log, with_tests=with_tests)
-        if found is None or not is_contained(found.failure, describe_failure(ended, job)):
+        if found is None:
             return None
+        on_work = describe_failure(ended, job)
+        if not is_contained(found.failure, on_work):
+            # The output may differ with each run, as a random path does. A second run shows which lines do.
+            again = await try_base(self._parts, base, job.log, with_tests=with_tests)
+            if not again or not is_contained(
+                keep_stable_lines(found.failure, again.failure), on_work
+            ):
+                add_to_log(job.log, f"=== {base.branch} fails too, but in another way")
+                return None
         detail = f"{ended.detail}, as it does on {base.branch} without the agent's changes, so this does not count"
         return Result(Ending(found.stage), detail, base=base)
 
