@@ -1,13 +1,15 @@
 """Adopts the policy file of a single replica whenever it changes. For groups, see ``cluster/group/policy.py``."""
 
 import asyncio
-from dataclasses import dataclass
+from collections.abc import Iterator
+from dataclasses import dataclass, fields
 from pathlib import Path
 
 import structlog
 
 from bot.config.policy import doubts, policy_hash, read_policy
 from bot.errors import Misconfigured
+from bot.record.policy import Policy
 from bot.replica import Replica
 from bot.system.file_changes import follow_changes
 
@@ -36,9 +38,21 @@ class PolicyChanges:
         policy = await asyncio.to_thread(read_policy, self.file)
         if policy_hash(policy) == self.replica.state.policy_hash and not self.was_refused:
             return
+        loosened = [*describe_loosened_guards(self.replica.state.policy, policy)]
         await self.replica.adopt(policy)
         self.was_refused = False
         # A warning, since `ecos up` shows nothing less.
         log.warning("the changed policy is in force", file=str(self.file))
-        for doubt in doubts(policy):
+        for doubt in (*loosened, *doubts(policy)):
             log.warning("ECOS_ECOSYSTEM", doubt=doubt)
+
+
+def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
+    """Say what ``after`` newly allows. Nobody restarts ecos for it, and a `git pull` may have changed the file."""
+    for rule in fields(before.agent_rules):
+        if getattr(before.agent_rules, rule.name) and not getattr(after.agent_rules, rule.name):
+            yield f"`agent_rules` has no `{rule.name}` any more: agents are not bound by it now"
+    if any(group not in before.trust for group in after.trust):
+        yield "`trust` has a new or changed group: its repositories may now show each other's items"
+    if after.trust_same_readers and not before.trust_same_readers:
+        yield "`trust_same_readers` is on now: private repositories may show each other's items"

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from contextlib import asynccontextmanager
-from dataclasses import replace
+from dataclasses import fields, replace
 from functools import partial
 from pathlib import Path
 
@@ -44,9 +44,18 @@ async def _follow(parts: Parts, file: Path | None, use: Callable[[Profile], None
             detail = f"The last good profile {name} stays in force: {error}"
         else:
             was_refused = False
-            parts = replace(parts, profile=profile)
             detail = f"The changed profile {name} is in force from the next attempt on."
+            if changes := _list_changes(parts.profile, profile):
+                detail += f" Changed: {', '.join(changes)}."
+            parts = replace(parts, profile=profile)
         parts.report(Event(event="notice", detail=detail))
+
+
+def _list_changes(old: Profile, new: Profile) -> list[str]:
+    """Name the keys that differ, so that no test, limit or wrapper changes unseen. Their values may be secret."""
+    keys = (key.name for key in fields(Profile) if key.name != "folder")
+    changed = (key for key in keys if getattr(old, key) != getattr(new, key))
+    return ["the accepted test commands" if key == "accepted" else key for key in changed]
 
 
 def _list_files(file: Path | None, environment: Mapping[str, str]) -> Iterator[Path]:

@@ -42,8 +42,12 @@ async def test_a_change_applies_and_a_broken_file_leaves_the_last_good_one(tmp_p
                 assert "the last good policy stays in force" in str(lines)
                 assert len(replica.bot.state.policy.masters) == 1
 
-            file.write_text(GOOD)
+            file.write_text(f"{GOOD}agent_rules: {{label: agent-ready}}\n")
             await wait_until(lambda: not replica.bot.state.policy.masters)
+            with capture_logs() as lines:
+                file.write_text(f"{GOOD}trust_same_readers: true\n")
+                await wait_until(lambda: "`trust_same_readers` is on now" in str(lines))
+            assert "`agent_rules` has no `label` any more" in str(lines)
 
 
 async def test_a_file_that_is_still_being_written_is_no_change(tmp_path):

@@ -49,7 +49,7 @@ async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path,
             assert notice.startswith("The last good profile claude stays in force")
             assert error in notice
         file.write_text("claude: {command: [sh], wrapper: [env], test: [make]}")
-        assert "is in force" in (await events.get()).detail
+        assert "is in force from the next attempt on. Changed: test." in (await events.get()).detail
 
     assert used == [replace(parts.profile, test=(("make",),))]
 
