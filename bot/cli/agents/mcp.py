@@ -37,7 +37,7 @@ def mcp_command(environment: Mapping[str, str]) -> None:
         )
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
-    tools = select_for_runs(TOOLS) if remote.is_in_run(environment) else TOOLS
+    tools = select_for_runs(TOOLS) if remote.has_claim_of_run(environment) else TOOLS
     asyncio.run(_serve(McpServer(tools), Peer(partial(_forward, environment))))
 
 

@@ -1,11 +1,11 @@
 """What ``ecos run ISSUE`` and ``ecos run PLAN`` settle with the operator before the first attempt."""
 
-import sys
 from textwrap import indent
 
 import click
 
 from bot.cli.output.formatting import counted, one_line, show
+from bot.cli.output.questions import has_terminal
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import INSPECT, REQUEST
 from bot.runner.parts import Parts
@@ -48,7 +48,7 @@ async def _offer_labels(parts: Parts, plan: str) -> None:
     barred = [issue for issue in inspection.issues if issue.lacks_label or issue.unapproved]
     if not barred:
         return
-    if not _can_ask():
+    if not has_terminal():
         show(
             f"{counted(len(barred), 'issue')} of {plan} cannot start without a label or an approval. "
             "Run this command on a terminal to give them.",
@@ -79,7 +79,7 @@ def _ask_for_approval(issue: runs.Candidate) -> bool:
         f"{issue.item} is by {author}. Nobody with triage rights has approved this text:", err=True
     )
     show(indent(text, "  | ", lambda _: True), err=True)
-    if not _can_ask():
+    if not has_terminal():
         show("To approve it, run this command on a terminal.", err=True)
         return False
     return click.confirm("An agent will follow it, with your rights. Approve it?", err=True)
@@ -93,7 +93,3 @@ async def _send_request(parts: Parts, issue: runs.Candidate, profile: str) -> No
 def _parse_name(item: str) -> IssueRef:
     repository, _, number = item.partition("#")
     return IssueRef(RepoName(*repository.split("/")), int(number))
-
-
-def _can_ask() -> bool:
-    return sys.stdin is not None and sys.stdin.isatty()

@@ -58,14 +58,14 @@ def with_long_deadline(environment: Mapping[str, str]) -> Mapping[str, str]:
     return {"ECOS_REQUEST_DEADLINE": str(SLOW_SECONDS), **environment}
 
 
-def is_in_run(environment: Mapping[str, str]) -> bool:
-    """Whether ``ecos run`` started the agent that calls."""
+def has_claim_of_run(environment: Mapping[str, str]) -> bool:
+    """Whether the caller is an agent that ``ecos run`` started for one issue."""
     return "ECOS_CLAIM" in environment
 
 
 def mask_in_run(params: Params, environment: Mapping[str, str]) -> Params:
     """Mask the secrets in a call if ``ecos run`` started this agent."""
-    if not is_in_run(environment):
+    if not has_claim_of_run(environment):
         return params
     from bot.api.masking import mask_outgoing  # noqa: PLC0415
 
