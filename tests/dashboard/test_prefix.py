@@ -8,8 +8,9 @@ import pytest
 from bot.config.dashboard import Open
 from bot.dashboard.web import Dashboard
 from bot.record.clients import Ending
-from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
+from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
 from tests.features.claims.runs.crew import RunHarness
+from tests.features.claims.runs.test_requests import STRICT
 
 HERE = "http://127.0.0.1:8040"
 
@@ -58,3 +59,39 @@ def test_only_a_script_gets_a_cookie_for_the_plain_routes():
         client = visit(harness, **headers)
         assert client.send("GET", "/index.json?key=printed", follow_redirects=True).is_success
         assert client.get("/runs.json").status_code == status
+
+
+@pytest.mark.long
+def test_track_split_and_run_lead_to_pages_below_the_prefix():
+    harness = RunHarness(policy=STRICT)
+    wish = harness.open("rita", "WAZAA", "A wish", 'See <a href="/runs">this</a>.')
+    checklist = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart\n- [ ] Add a search")
+    harness.settle()
+    browser = visit(harness, accept="text/html")
+    prefix = browser.get("/?key=printed").headers["location"].removesuffix("/")
+
+    def read(address):
+        page = browser.html(address)
+        addresses = re.findall('(?<!keyshortcuts)="(/[^"]*)"', page)
+        assert {found.split("/")[1] for found in addresses} == {prefix[1:], "static"}
+        return page
+
+    def press(address, action):
+        page, target = read(address), f"{prefix}/actions/{action}"
+        browser.csrf = re.findall('name="csrf" value="(.*?)"', page)[0]
+        browser.client.headers["referer"] = HERE + address
+        return browser.post(target, **form_in(page, target)).headers["location"]
+
+    issue = f"{prefix}/issues/gerivdb/{wish.replace('#', '/')}"
+    assert press(issue, "run") == f"{issue}/approve"
+    assert f"{prefix}/runs&" not in read(f"{issue}/approve")
+    assert press(f"{issue}/approve", "run") == issue
+    assert harness.job(plan=None).title == "A wish"
+
+    path = f"gerivdb/{checklist.replace('#', '/')}"
+    plan = press(f"{prefix}/issues/{path}", "track")
+    assert plan == f"{prefix}/masters/{path}"
+    assert press(plan, "split") == plan
+    harness.settle()
+    proposal = re.findall(f'href="({prefix}/drafts/.*?)"', read(plan))[0]
+    assert press(proposal, "approve") == f"{prefix}/"
