@@ -1,7 +1,7 @@
 """The command ``ecos scan``."""
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import nullcontext, suppress
 from functools import partial
 
@@ -25,9 +25,10 @@ from bot.cli.scan.screen import (
 from bot.cli.scan.session import Session
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT
+from bot.config.installation import find_installation
 from bot.config.settings import read_settings
 from bot.config.values import whole_number
-from bot.config.variables import texts_of
+from bot.config.variables import DATA_DIR, data_dir, texts_of
 from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, selects
@@ -66,10 +67,23 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
             raise UserMistake(problem)
         with reader.opened(folder) as found:
             _show(session, found, reader)
+            _warn_of_hidden_installation(terminal.environment)
             if problem:
                 raise UserMistake(problem)
             if web:
                 _open(found, port, session.plans)
+
+
+def _warn_of_hidden_installation(environment: Mapping[str, str]) -> None:
+    """Say that this scan comes before the user's bot now: `ecos brief` would miss all that needs them."""
+    if environment.get("ECOS_DATA_DIR", "").strip():
+        return
+    installation = find_installation(environment)
+    if installation not in (None, data_dir(environment).resolve()):
+        show_note(
+            f"Commands in this folder read this scan, and not your bot in {installation}, until you delete {DATA_DIR}.",
+            err=True,
+        )
 
 
 def _is_selected(policy: Policy | None, repository: Found) -> bool:

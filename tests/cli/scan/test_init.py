@@ -269,7 +269,9 @@ def test_init_is_remembered_and_a_scan_keeps_apart_from_it(
     Path("other").mkdir()
     monkeypatch.chdir("other")
 
-    assert run("scan", "octo/lib", **user).code == 0
+    scan = run("scan", "octo/lib", **user)
 
+    assert scan.code == 0
+    assert f"not your bot in {installation}" in scan.err
     assert Path(".ecos/ledger.sqlite").exists()
     assert find_installation(user) == installation
