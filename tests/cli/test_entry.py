@@ -51,6 +51,7 @@ async def test_a_call_to_the_running_bot_imports_little(tmp_path: Path) -> None:
     assert found & HEAVY == set()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("line", "offered"),
     [

@@ -47,6 +47,7 @@ def test_status_shows_the_plans_with_colour_and_links(folder: Path) -> None:
     assert "batched" not in shown
 
 
+@pytest.mark.long
 def test_all_adds_the_links_to_a_roll_up_without_markdown(folder: Path) -> None:
     shown = on_terminal(folder, "status", "docs#3", "--all", NO_COLOR="1")
 

@@ -255,6 +255,7 @@ async def a_ledger_of_another_log_is_refused(group: EtcdGroup) -> None:
         await group.start().claim()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "story",
     [

@@ -162,6 +162,7 @@ def test_every_noun_has_a_name_and_no_two_share_one() -> None:
         kind("respond")(React)
 
 
+@pytest.mark.long
 def test_renamed_classes_read_and_write_the_same_log(tmp_path: Path) -> None:
     """In a copy of the project, where each noun's class has another name."""
     names = re.compile(rf"\b({'|'.join(noun.__name__ for noun in NOUNS)})\b")

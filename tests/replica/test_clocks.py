@@ -47,6 +47,7 @@ def answers(
     return len(harness.said(where)) > before
 
 
+@pytest.mark.long
 @RESTARTED
 def test_a_busy_thread_is_answered_in_every_hour(restarted: bool) -> None:
     harness = wrong()
@@ -70,6 +71,7 @@ def test_a_mute_for_two_hours_ends_after_two_hours(restarted: bool) -> None:
     assert answers(harness)
 
 
+@pytest.mark.long
 @RESTARTED
 def test_an_answer_that_was_put_off_comes_within_the_longest_pause(restarted: bool) -> None:
     harness = wrong()

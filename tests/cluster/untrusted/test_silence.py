@@ -30,6 +30,7 @@ class Watched:
         return outcome
 
 
+@pytest.mark.long
 async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -69,6 +69,7 @@ def meddled(
     return harness, before, left
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("meddles", [edits, wipes], ids=lambda one: one.__name__)
 def test_whenever_it_is_edited_the_roll_up_is_put_right(
     meddles: Callable[[ReplicaHarness], None],

@@ -48,6 +48,7 @@ def test_just_before_that_it_is_taken_back() -> None:
     assert (harness.links(), harness.labels(CHORE), native(harness)) == (set(), [], set())
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("what", ["", "label", "dependency"])
 def test_a_crash_at_any_moment_takes_back_the_same_once(what: str) -> None:
     def end(crashes: frozenset[int] = frozenset()) -> tuple[object, int]:

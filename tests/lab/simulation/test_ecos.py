@@ -16,11 +16,9 @@ from tests.lab.simulation.tally import Record, tally
 
 SECONDS = 30
 SHORT = 30 if not LONG else 60
-SEEDS = 3 if not LONG else 60
-PART = 3 if not LONG else 10
+SEEDS = 60
+PART = 10
 MUTANTS = ABOVE_THE_LOG | GROUPS
-SOON = {"a new kind is written before the agreed entry"}
-"""This one is planted in `make test`, too."""
 WORK = (
     "elections",
     "commits",
@@ -52,6 +50,7 @@ def held(seed: int) -> RunResult:
     return EcosSimulation(drawn(seed, seconds=SHORT)).verdict()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("first", range(1, SEEDS + 1, PART))
 def test_what_ecos_promises_holds(first: int, record_property: Record) -> None:
     counts = tally("ecos", map(held, range(first, first + PART)), record_property)
@@ -71,10 +70,8 @@ def test_what_is_rare_happens_too() -> None:
     raise AssertionError(f"only {seen} of {RARE} in 99 seeds")
 
 
-@pytest.mark.parametrize(
-    "name",
-    [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in MUTANTS],
-)
+@pytest.mark.long
+@pytest.mark.parametrize("name", MUTANTS)
 def test_a_planted_bug_is_found(name: str) -> None:
     mutant = MUTANTS[name]
 

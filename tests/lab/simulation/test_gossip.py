@@ -52,7 +52,6 @@ BUGS = {
     "lengths outlive a restart": Bug("standings", Copy.take, "= {}, (", "= self.topics, ("),
     "nothing is relayed": Bug("standings", Node._send, "step not in path", "False"),
 }
-SOON = ("a gap is ignored", "pieces have no limit")
 
 
 def verdict(seed: int) -> RunResult:
@@ -80,8 +79,7 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
         bug.plant(monkeypatch)
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in BUGS]
-)
+@pytest.mark.long
+@pytest.mark.parametrize("name", BUGS)
 def test_a_planted_bug_is_found(name: str) -> None:
     must_be_found(BUGS[name].plant, SEEDS, verdict, {BUGS[name].check})

@@ -17,13 +17,6 @@ from tests.lab.simulation.mutants_of_the_log import LOG
 
 SECONDS = 30
 MUTANTS = ELECTIONS | LOG | MEMBERSHIP | CALLS
-SOON = {
-    "a leader that is cut off answers reads",
-    "a change of members enters before the last one is in force",
-    "entries stay though they differ",
-    "whoever asks gets a vote",
-}
-"""One of each table that is found at once: these are planted in `make test`, too."""
 
 
 def verdict(seed: int, tune: Tune) -> RunResult:
@@ -40,10 +33,8 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
             plant(patch)
 
 
-@pytest.mark.parametrize(
-    "name",
-    [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in MUTANTS],
-)
+@pytest.mark.long
+@pytest.mark.parametrize("name", MUTANTS)
 def test_a_planted_bug_is_found(name: str) -> None:
     mutant = MUTANTS[name]
 

@@ -25,12 +25,6 @@ EVENTS = (
     *("receipts", "terms", "views", "writes lost in a crash"),
 )
 """Each part of the seeds must have them all."""
-SOON = (
-    "the signatures of a certificate are not checked",
-    "a vote is not synced",
-    "a new view is not computed again",
-    "a backup prepares what it has not approved",
-)
 
 
 def counts_of(setup: Setup) -> Counter[str]:
@@ -59,9 +53,8 @@ def test_every_bug_can_be_planted(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.undo()
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[] if name in SOON else [pytest.mark.long]) for name in BUGS]
-)
+@pytest.mark.long
+@pytest.mark.parametrize("name", BUGS)
 def test_a_planted_bug_is_found(name: str) -> None:
     bug = BUGS[name]
 

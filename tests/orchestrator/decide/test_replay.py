@@ -101,6 +101,7 @@ print(digest(decider, list(replay(decider.entries, decider.words))))
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "alien",
     [
