@@ -11,7 +11,13 @@ from bot.app import Adapters, Bot, Opened, Timeouts
 from bot.cluster.group import policy
 from bot.cluster.group.local import Shared
 from bot.config.dashboard import key_for
-from bot.config.folder import address_in, make_folder, operator_token, refuse_emptied
+from bot.config.folder import (
+    address_in,
+    dashboard_address_in,
+    make_folder,
+    operator_token,
+    refuse_emptied,
+)
 from bot.config.settings import Settings
 from bot.feature_list import register_features
 from bot.log.snapshots import Snapshots
@@ -106,6 +112,7 @@ async def running(
         stack.callback(end_requests)
         dashboard, key = await _dashboard(stack, bot, adapters, token)
         url, address = url_of(listening), address_in(settings.data_dir)
+        remove_file(dashboard_address_in(settings.data_dir))  # A killed `ecos up` leaves it.
         write_private(address, f"{url}\n")
         stack.callback(remove_file, address)
         yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard, key)

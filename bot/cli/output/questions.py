@@ -23,4 +23,4 @@ def ask(question: str, proposed: str, read: Callable[[str], Answer]) -> Answer:
         try:
             return read(click.prompt(question, proposed, prompt_suffix=" ", err=wants_json()))
         except (UserMistake, Misconfigured) as mistake:
-            show(f"{mistake}.")
+            show(str(mistake).removesuffix(".") + ".")

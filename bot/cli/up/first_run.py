@@ -43,7 +43,7 @@ def prepare_agent(terminal: Terminal, given: str | None, *, may_ask: bool) -> st
 
 
 def _ask_for_agent(terminal: Terminal, found: list[str]) -> str:
-    show("Unless you wrap it, it runs as you, and can read all your files and credentials.")
+    show("Unless you wrap it, the agent runs as you, and can read all your files and credentials.")
     question = f"Which agent should ecos start ({', '.join(found)} or {NONE})?"
     return ask(question, found[0], partial(read_agent, environment=terminal.settings()))
 
