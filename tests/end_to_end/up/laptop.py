@@ -61,6 +61,8 @@ class Laptop:
     box: shell.Sandbox
     git: GitServer
     environment: dict[str, str] = field(default_factory=dict)
+    command: tuple[str, ...] | None = None
+    """What starts ``ecos up``, in place of a fork."""
 
     @property
     def scripts(self):
@@ -103,7 +105,8 @@ class Laptop:
         keyboard, terminal = os.openpty()
         os.write(keyboard, "".join(f"{answer}\n" for answer in answers or ()).encode())
         stdin = asyncio.subprocess.DEVNULL if answers is None else terminal
-        up = Up(await begin(self.environment | variables, "up", *arguments, stdin=stdin))
+        environment = self.environment | variables
+        up = Up(await begin(environment, "up", *arguments, stdin=stdin, command=self.command))
         reading = asyncio.gather(up.read(up.process.stdout), up.read(up.process.stderr))
         try:
             yield up

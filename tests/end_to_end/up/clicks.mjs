@@ -1,0 +1,30 @@
+// Signs in at an address with a key, and then follows one line of JSON after another from standard input.
+// A line has a page, and steps [role, beginning of the name, text to type]. The answer says whether all were there.
+// A step with the role "text" only looks for it.
+import { createRequire } from "node:module";
+import { createInterface } from "node:readline";
+
+const [executablePath, address] = process.argv.slice(2);
+const { chromium } = createRequire(import.meta.url)("playwright-core");
+const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
+const page = await browser.newPage();
+page.setDefaultTimeout(120_000);
+await page.goto(address);
+const home = page.url().replace(/\/?$/, "/");
+
+async function follow(path, steps) {
+  await page.goto(home + path);
+  for (const [role, name, text] of steps) {
+    const pattern = new RegExp(`^${name}`);
+    const control = (role === "text" ? page.getByText(pattern) : page.getByRole(role, { name: pattern })).first();
+    if (!(await control.count())) return false;
+    if (role === "text") continue;
+    await (text ? control.fill(text) : Promise.all([page.waitForEvent("load"), control.click()]));
+  }
+  return true;
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  console.log(await follow(...JSON.parse(line)));
+}
+await browser.close();

@@ -1,0 +1,85 @@
+"""The first user's whole path from an installed wheel, by clicks in Chromium, with the real intervals of polling."""
+
+import asyncio
+import json
+import os
+import subprocess
+import sys
+from asyncio.subprocess import PIPE
+from contextlib import asynccontextmanager
+from pathlib import Path
+
+import pytest
+
+from bot.lab.sandbox import acts
+from tests.dashboard.test_browser import MODULES
+from tests.dashboard.test_browser import chromium as chromium
+from tests.end_to_end.up.laptop import AGENT
+from tests.end_to_end.up.test_first_user import PLAN, merge, move_chart_to_app
+from tests.test_packaging import wheel as wheel
+
+pytestmark = [pytest.mark.anyio, pytest.mark.long]
+
+
+@pytest.fixture
+def installed(wheel, tmp_path):
+    """The folder with the wheel's files. Its dependencies are those of the tests."""
+    folder = tmp_path / "installed"
+    options = ("--quiet", "--no-deps", "--no-index", "--no-compile", "--target", folder)
+    subprocess.run([sys.executable, "-m", "pip", "install", *options, wheel], check=True)
+    return folder
+
+
+@asynccontextmanager
+async def browsing(chromium, address):
+    """Yield a function that loads a page again and again, until it can take the given steps."""
+    script = Path(__file__).with_name("clicks.mjs")
+    environment = {**os.environ, "NODE_PATH": str(MODULES)}
+    browser = await asyncio.create_subprocess_exec(
+        "node", script, chromium, address, env=environment, stdin=PIPE, stdout=PIPE
+    )
+
+    async def click(page, *steps):
+        while True:
+            browser.stdin.write(f"{json.dumps([page, steps])}\n".encode())
+            if json.loads(await browser.stdout.readline()):
+                return
+            await asyncio.sleep(1)
+
+    try:
+        yield click
+    finally:
+        browser.stdin.close()
+        await browser.wait()
+
+
+async def test_from_a_wheel_to_a_finished_plan(chromium, installed, laptop):
+    laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
+    laptop.command = (str(installed / "bin/ecos"),)
+
+    async with (
+        laptop.up("--yes", "--adopt", "--agent", AGENT, PYTHONPATH=str(installed)) as up,
+        browsing(chromium, await up.says("Dashboard: ")) as click,
+    ):
+        await click("", ("button", "Track"))
+        await click("", ("button", "Split"))
+        await up.says("has a proposal")
+        move_chart_to_app(laptop)
+        await click(
+            "", ("link", "Review the proposed"), ("text", "waits for N1"), ("button", "Approve")
+        )
+
+        (first,) = await up.until(lambda: laptop.list_pulls("core"))
+        wish = ("textbox", "What should the agent change", "Store the weight too.")
+        await click("issues/noor/core/2", wish, ("button", "Ask for changes"))
+        await up.says(f"updated noor/core#{first.at.number}")
+        assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
+        assert laptop.list_pulls("app") == []
+
+        merge(laptop, "core")
+        await up.says("opened noor/app#")
+        merge(laptop, "app")
+        number = laptop.act(acts.OpenIssue, "core", "Without a label", "").number
+        await click(f"issues/noor/core/{number}", ("button", "Run"))
+        await up.until(lambda: len(laptop.list_pulls("core")) == 2)
+        await up.until(lambda: laptop.has_comment("2 of 2 done"))
