@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
+from pathlib import Path
 
 from bot.api.server import Server, listen, url_of
 from bot.app import Adapters, Bot, Opened, Timeouts
@@ -111,11 +112,16 @@ async def running(
             stack.push_async_callback(_stopped, second, sharing)
         stack.callback(end_requests)
         dashboard, key = await _dashboard(stack, bot, adapters, token)
-        url, address = url_of(listening), address_in(settings.data_dir)
-        remove_file(dashboard_address_in(settings.data_dir))  # A killed `ecos up` leaves it.
-        write_private(address, f"{url}\n")
-        stack.callback(remove_file, address)
+        url = url_of(listening)
+        _publish_address(stack, settings.data_dir, url)
         yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard, key)
+
+
+def _publish_address(stack: AsyncExitStack, folder: Path, url: str) -> None:
+    """Tell the terminal where the bot listens, until it ends."""
+    remove_file(dashboard_address_in(folder))  # A killed `ecos up` leaves it.
+    write_private(address_in(folder), f"{url}\n")
+    stack.callback(remove_file, address_in(folder))
 
 
 async def _dashboard(
