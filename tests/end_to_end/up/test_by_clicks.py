@@ -64,7 +64,7 @@ async def test_from_a_wheel_to_a_finished_plan(chromium, installed, laptop):
         await click("", ("button", "Track"))
         await click("", ("button", "Split"))
         await up.says("has a proposal")
-        move_chart_to_app(laptop)
+        await move_chart_to_app(laptop)
         await click(
             "", ("link", "Review the proposed"), ("text", "waits for N1"), ("button", "Approve")
         )

@@ -13,12 +13,15 @@ pytestmark = pytest.mark.anyio
 PLAN = "- [ ] Store harvests\n- [ ] Draw a chart"
 
 
-def move_chart_to_app(laptop):
+async def move_chart_to_app(laptop):
     """Edit the proposal on GitHub: without a model, it has no other repository and no order."""
     (proposal,) = (c for c in laptop.store.comments.values() if "Proposed issues" in c.body)
     first, heading, second = proposal.body.partition("### N2")
     second = second.replace("repository: core", "repository: app").replace("needs:", "needs: N1")
+    # GitHub's times are whole seconds, so posting, editing and approving each need their own.
+    await asyncio.sleep(1)
     laptop.perform(acts.EditComment(USER, proposal.id, first + heading + second))
+    await asyncio.sleep(1)
 
 
 def merge(laptop, repository):
@@ -44,8 +47,7 @@ async def test_from_an_empty_home_to_a_finished_plan(laptop):
         code, proposal = await laptop.run("split", "core#1")
         assert (code, "Draw a chart" in proposal) == (0, True), proposal
         await up.says("has a proposal")
-        move_chart_to_app(laptop)
-        await asyncio.sleep(1)  # An approval in the second of an edit may be for the old text.
+        await move_chart_to_app(laptop)
         laptop.act(acts.Comment, "core", 1, "/ecos approve")
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
