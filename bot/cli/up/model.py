@@ -29,6 +29,11 @@ def read_model(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
             f"Write the model's address, its name and the variable with its key, such as {EXAMPLE}; or {NONE}"
         )
     address, name = words[:2]
+    if "@" in address.split("/")[2] or "?" in address:
+        raise Misconfigured(
+            "The address may hold a key, which ecos never saves: write it without a password or a query, "
+            "or set ECOS_LLM and ECOS_LLM_BASE_URL in the environment"
+        )
     variable = "".join(words[2:]).removeprefix("$env:").strip("$%")
     if variable and not environment.get(variable, "").strip():
         raise Misconfigured(
