@@ -1,10 +1,14 @@
 """Who may run ``ecos up``, and what it keeps of a model."""
 
+import subprocess
+
 import pytest
 
+from bot.cli.up import browser
 from bot.cli.up.model import read_model
 from bot.cli.up.place import choose_data_folder
 from bot.config.crews import model_secrets, read_crew_settings
+from bot.config.installation import default_data_folder
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 
@@ -35,3 +39,40 @@ def test_a_key_or_a_token_for_github_is_refused_and_not_repeated(answer):
         read_model(answer, ENVIRONMENT)
 
     assert KEY not in str(refusal.value)
+
+
+@pytest.mark.parametrize("address", [f"https://me:{KEY}@host/v1", f"https://host/v1?key={KEY}"])
+def test_an_address_with_a_key_is_not_saved(address):
+    with pytest.raises(Misconfigured, match="never saves") as refusal:
+        read_model(f"{address} house", ENVIRONMENT)
+
+    assert KEY not in str(refusal.value)
+
+
+@pytest.mark.parametrize("name", ["operator.token", "ledger.sqlite"])
+def test_a_folder_that_came_with_a_download_is_no_installation(name, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    file = tmp_path / ".ecos" / name
+    file.parent.mkdir()
+    file.touch()
+    file.chmod(0o644)
+    user = {"XDG_STATE_HOME": str(tmp_path / "state")}
+
+    assert choose_data_folder(user) == default_data_folder(user)
+    assert file.exists()
+
+
+def test_no_file_of_a_checkout_says_what_the_browser_opens(tmp_path, monkeypatch):
+    monkeypatch.setattr(browser, "_is_answering", lambda _: True)
+    folder = tmp_path / ".ecos"
+    folder.mkdir()
+    (folder / "address").write_text("http://127.0.0.1:1")
+    (folder / "dashboard.address").write_text("setup.exe")
+    environment = {"ECOS_DATA_DIR": str(folder)}
+    with pytest.raises(Misconfigured, match="no address of a dashboard"):
+        browser.open_running(environment, in_browser=False)
+
+    for arguments in (("init", "-q"), ("add", "-f", ".ecos")):
+        subprocess.run(("git", *arguments), cwd=tmp_path, check=True)
+    with pytest.raises(Misconfigured, match="git tracks"):
+        browser.open_running(environment, in_browser=False)

@@ -6,8 +6,9 @@ from threading import Thread
 
 from bot.cli.output.formatting import show
 from bot.config.folder import address_in, dashboard_address_in
+from bot.config.programs import refuse_tracked
 from bot.config.variables import data_dir
-from bot.errors import Outage, UserMistake
+from bot.errors import Misconfigured, Outage, UserMistake
 
 BROWSER_SECONDS = 5
 """How long a second ``ecos up`` waits. With some browsers, the call returns only when they are closed."""
@@ -24,8 +25,12 @@ def show_dashboard(address: str, *, in_browser: bool) -> Thread | None:
 
 
 def open_running(environment: Mapping[str, str], *, in_browser: bool) -> bool:
-    """Show the dashboard of the bot in the data folder. Returns whether one runs. Raises UserMistake."""
+    """Show the dashboard of the bot in the data folder. Returns whether one runs.
+
+    Raises UserMistake and Misconfigured.
+    """
     folder = data_dir(environment)
+    refuse_tracked(folder)
     if not (address_in(folder).exists() and _is_answering(environment)):
         return False
     try:
@@ -34,6 +39,10 @@ def open_running(environment: Mapping[str, str], *, in_browser: bool) -> bool:
         raise UserMistake(
             f"ecos runs already in {folder}, but not from `ecos up`: stop it, and run `ecos up` again"
         ) from None
+    if not address.startswith(("http://", "https://")):  # Windows would start a program.
+        raise Misconfigured(
+            f"{dashboard_address_in(folder)} has no address of a dashboard: stop ecos, and delete it"
+        )
     show("ecos runs already.")
     if opening := show_dashboard(address, in_browser=in_browser):
         opening.join(BROWSER_SECONDS)

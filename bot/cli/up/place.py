@@ -10,7 +10,7 @@ from bot.config.programs import refuse_tracked
 from bot.config.variables import DATA_DIR, data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.system.files import is_link, remove_file
-from bot.system.private_files import is_own, make_private_folder
+from bot.system.private_files import is_own, make_private_folder, was_made_private
 
 
 def choose_data_folder(environment: Mapping[str, str]) -> Path:
@@ -19,12 +19,12 @@ def choose_data_folder(environment: Mapping[str, str]) -> Path:
     here = Path(DATA_DIR).absolute()
     if environment.get("ECOS_DATA_DIR", "").strip():
         return data_dir(environment).absolute()
-    if settings_in(here).exists() or token_in(here).exists():
+    if settings_in(here).exists() or _was_made_by_user(token_in(here)):
         return here
     if installation := find_installation(environment):
         return installation
     folder = default_data_folder(environment)
-    if ledger_in(here).exists() and not ledger_in(folder).exists():
+    if _was_made_by_user(ledger_in(here)) and not ledger_in(folder).exists():
         return _move_scan(here, folder)
     return folder
 
@@ -39,6 +39,14 @@ def is_set_up(settings: Mapping[str, str]) -> bool:
     """Whether there is a policy or an App, as after ``ecos init`` or ``ecos setup``."""
     texts = texts_of(settings)
     return bool(texts["ECOS_ECOSYSTEM"] or texts["ECOS_APP_ID"])
+
+
+def _was_made_by_user(file: Path) -> bool:
+    """Whether ``file`` is as private as ecos makes it. A downloaded ledger could approve texts and request runs."""
+    try:
+        return file.exists() and is_own(file) and was_made_private(file)
+    except OSError:
+        return False
 
 
 def _refuse_others(environment: Mapping[str, str]) -> None:
