@@ -145,8 +145,10 @@ async def test_the_action_installs_what_it_runs(tmp_path: Path, observer: Observ
 def test_the_action_and_its_examples_name_each_action_by_commit() -> None:
     action = yaml.safe_load(ACTION.read_text("utf-8"))
     used = [step["uses"] for step in action["runs"]["steps"] if "uses" in step]
-    used += re.findall(r"uses: (\S+)", (ROOT / "docs/checks.md").read_text("utf-8"))
+    examples = re.findall(r"uses: (\S+)", (ROOT / "docs/checks.md").read_text("utf-8"))
 
+    # The manual cannot know the commits of the reader's copy of ecos.
+    assert set(examples) == {"OWNER/ecos/.github/actions/check@COMMIT"}
     assert used
     assert all(re.search(r"@[0-9a-f]{40}$", one) for one in used)
     assert all(row["description"] for row in action["inputs"].values())

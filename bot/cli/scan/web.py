@@ -12,7 +12,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import show
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
-from bot.dashboard.pages import agents, ecosystem, home, masters, related, runs, search
+from bot.dashboard.pages import agents, ecosystem, home, issues, masters, related, runs, search
 from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
@@ -49,6 +49,7 @@ async def serve(found: Opened, port: int, path: str) -> None:
     dashboard.pages = (
         *home.PAGES,
         *ecosystem.PAGES,
+        *issues.PAGES,
         *masters.PAGES,
         *search.PAGES,
         *related.PAGES,

@@ -109,9 +109,9 @@ def typed(*pages: str) -> list[str]:
 def test_every_command_of_the_readme_and_the_first_page(beside: Beside, tmp_path: Path) -> None:
     """``make demo`` and ``make test`` are running already, so make only says what they do.
 
-    ``test_init.py`` runs ``init`` and ``serve``.
+    ``tests/end_to_end/up`` runs ``ecos up``, also from an installed wheel.
     """
-    elsewhere = ("ecos init", "ecos serve --poll")
+    elsewhere = ("uv tool install --python 3.13 .", "ecos up")
     lines = [line for line in typed("README.md", "docs/try.md") if line not in elsewhere]
     for line in (one for one in lines if one.startswith("make ")):
         said = subprocess.check_output([*line.split(), "--dry-run"], cwd=ROOT, text=True)
