@@ -157,6 +157,8 @@ class Backoff:
     cause: Ending
     faults: int
     until: Instant
+    since: Instant = Instant(0)
+    """For a fault of the base: when the first in this row was seen."""
 
     def is_in_force(self, now: Instant) -> bool:
         """A failing base would waste an agent. So at ``until`` the runner tries it without one, and reports."""

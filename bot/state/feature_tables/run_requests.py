@@ -9,7 +9,7 @@ from bot.state.feature_tables.claims import deciding_pull
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.skills import label_digest
-from bot.vocabulary import IssueId
+from bot.vocabulary import Instant, IssueId
 
 _label_digest = lru_cache(maxsize=1)(label_digest)
 
@@ -22,7 +22,9 @@ class RunRequest:
     profile: str = ""
     """The only agent that may begin the work. Empty: any agent."""
     despite_base: bool = False
-    """The base branch was known to fail, so the issue may be its fix."""
+    """The base branch was known to fail, so the issue may be its fix. This ends with that failure."""
+    at: Instant = Instant(0)
+    """When it was stored."""
 
 
 RUN_REQUESTS = FeatureTable("run_requests", IssueId, RunRequest)

@@ -193,14 +193,23 @@ def budget_of(profile: str, state: State, now: Instant, declared: Settings | Non
 
 
 def is_requested_despite_base(item: IssueId, state: State) -> bool:
+    """Whether a person asked to run ``item`` on a failing base, and that failure has lasted since."""
     request = RUN_REQUESTS.of(state).get(item)
-    return request is not None and request.despite_base
+    if request is None or not request.despite_base:
+        return False
+    return any(failure.since <= request.at for failure in _list_base_failures(item.repo, state))
 
 
 def is_base_failing(repo: RepoId, state: State) -> bool:
     """Whether any runner has seen the set-up or the tests fail on the base of ``repo``."""
+    return bool(_list_base_failures(repo, state))
+
+
+def _list_base_failures(repo: RepoId, state: State) -> list[Backoff]:
     backoffs = (backoff for account in ACCOUNTS.of(state).values() for backoff in account.backoffs)
-    return any(backoff.repo == repo and backoff.cause in BASE_FAULTS for backoff in backoffs)
+    return [
+        backoff for backoff in backoffs if backoff.repo == repo and backoff.cause in BASE_FAULTS
+    ]
 
 
 def bookings(state: State) -> list[Booking]:

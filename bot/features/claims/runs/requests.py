@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
@@ -67,7 +67,7 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 def _store_request(branch: State, fact: RunRequested, index: Index, now: Instant) -> None:
-    RUN_REQUESTS.put(branch, fact.item, fact.request, index)
+    RUN_REQUESTS.put(branch, fact.item, replace(fact.request, at=now), index)
 
 
 NEEDS = Needs(_list_keys)

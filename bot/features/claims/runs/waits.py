@@ -55,7 +55,8 @@ def update_backoffs(
         return others
     faults = max((backoff.faults for backoff in own), default=0)
     repo = None if ending is Ending.NO_PROGRAM else booking.item.repo
-    new = Backoff(booking.runner, repo, ending, faults + 1, compute_next_try(faults, now))
+    since = min((backoff.since for backoff in own if backoff.cause in BASE_FAULTS), default=now)
+    new = Backoff(booking.runner, repo, ending, faults + 1, compute_next_try(faults, now), since)
     return (*others, new)[-KEPT_BACKOFFS:]
 
 
