@@ -59,14 +59,16 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
 
 
 def with_installation(environment: Mapping[str, str]) -> Mapping[str, str]:
-    """Add the remembered installation to ``environment`` as ``ECOS_DATA_DIR``, unless something else comes first.
-
-    Whoever has an ``ECOS_TOKEN`` is not the operator, and gets no data folder.
-    """
-    if any(environment.get(name, "").strip() for name in _COME_FIRST) or os.path.lexists(DATA_DIR):
+    """Add the remembered installation to ``environment`` as ``ECOS_DATA_DIR``, unless something else comes first."""
+    if is_installation_overruled(environment) or os.path.lexists(DATA_DIR):
         return environment
     folder = find_installation(environment)
     return environment if folder is None else {**environment, "ECOS_DATA_DIR": str(folder)}
+
+
+def is_installation_overruled(environment: Mapping[str, str]) -> bool:
+    """Whether a variable comes before the installation. Whoever has an ``ECOS_TOKEN`` is not the operator."""
+    return any(environment.get(name, "").strip() for name in _COME_FIRST)
 
 
 def is_in_run(environment: Mapping[str, str]) -> bool:

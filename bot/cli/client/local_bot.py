@@ -8,7 +8,7 @@ from urllib.parse import urlsplit, urlunsplit
 from bot.cli.index import FIRST_STEPS
 from bot.config.folder import address_in, ledger_to_read, local_group_in, settings_in, token_in
 from bot.config.installation import find_installation
-from bot.config.variables import data_dir
+from bot.config.variables import DATA_DIR, data_dir
 from bot.errors import Misconfigured, Outage
 
 _ANY = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
@@ -39,7 +39,10 @@ def _advice(environment: Mapping[str, str]) -> str:
         command = "executor" if name == EXECUTOR_NAME else "serve"
         return f"start it with `ecos {command} --group {name}.yml`"
     if installation and not (settings_in(folder).exists() or token_in(folder).exists()):
-        return f"your installation is in {installation}: set ECOS_DATA_DIR to that"
+        return (
+            f"your installation is in {installation}: set ECOS_DATA_DIR to that, "
+            f"or run this without ECOS_DATA_DIR in a folder that has no {DATA_DIR}"
+        )
     if ledger_to_read(folder).exists():
         with suppress(Misconfigured):
             if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not settings_in(folder).exists():

@@ -1,13 +1,13 @@
 """The command ``ecos scan``."""
 
 import asyncio
-from collections.abc import Mapping, Sequence
-from contextlib import nullcontext, suppress
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 
 import click
 
-from bot.cli.client.ledger import Opened
+from bot.cli.client.ledger import Opened, app_of, is_scanned
 from bot.cli.client.targets import of_checkout, target_of
 from bot.cli.output.formatting import counted, show, show_result, wants_json
 from bot.cli.scan.github import RateLimited
@@ -25,11 +25,11 @@ from bot.cli.scan.screen import (
 from bot.cli.scan.session import Session
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT
-from bot.config.installation import find_installation
+from bot.config.installation import find_installation, is_installation_overruled
 from bot.config.settings import read_settings
 from bot.config.values import whole_number
 from bot.config.variables import DATA_DIR, data_dir, texts_of
-from bot.errors import UserMistake
+from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, selects
 from bot.state.repo_settings import masters
@@ -66,7 +66,7 @@ def scan_command(terminal: Terminal, targets: Sequence[str], web: bool) -> None:
         if problem and not (session.state.items and _worth_showing(session)):
             raise UserMistake(problem)
         with reader.opened(folder) as found:
-            _show(session, found, reader)
+            _show(session, found, reader, terminal.environment)
             _warn_of_hidden_installation(terminal.environment)
             if problem:
                 raise UserMistake(problem)
@@ -102,12 +102,34 @@ def _worth_showing(session: Session) -> bool:
     )
 
 
-def _show(session: Session, found: Opened, reader: Reader) -> None:
+@contextmanager
+def _open_bot(
+    session: Session, reader: Reader, environment: Mapping[str, str]
+) -> Iterator[Opened | None]:
+    """Open the ledger of the user's bot: that of the data folder, or else their installation, if on the same GitHub."""
+    if session.settings.data_dir != reader.settings.data_dir:
+        with reader.opened(reader.settings.data_dir) as served:
+            yield served
+        return
+    installation = (
+        None if is_installation_overruled(environment) else find_installation(environment)
+    )
+    with ExitStack() as stack:
+        bot = None
+        with suppress(
+            Misconfigured, Outage
+        ):  # A scan needs no bot, and this one may never have run.
+            if installation and not is_scanned({"ECOS_DATA_DIR": str(installation)}):
+                bot = stack.enter_context(reader.opened(installation))
+        yield bot if bot and app_of(bot.state).host == app_of(session.state).host else None
+
+
+def _show(session: Session, found: Opened, reader: Reader, environment: Mapping[str, str]) -> None:
     folder = reader.settings.data_dir
     saved = session.settings.data_dir == folder
     audience = Audience(found.state, found.history.text, found.pages, now=wall_clock())
     report = Report(audience, session.repos or found.state.repositories)
-    with nullcontext() if saved else reader.opened(folder) as served:
+    with _open_bot(session, reader, environment) as served:
         data = report.summary(served.audience() if served else None)
     roll_ups = [report.roll_up(one) for one in session.plans]
     if as_json := wants_json():

@@ -29,7 +29,10 @@ UNKNOWN = (
     "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
     "scan. A bot or an agent would not act on them."
 )
-NEXT = "Saved in {}. Next: `ecos ready`, `ecos brief`, `ecos status 'REPO#N'`, or scan with --web."
+NEXT = (
+    "Saved in {}. Next: `ecos ready`, `ecos brief`, `ecos status 'REPO#N'`, or scan with --web. "
+    "`ecos up` starts the bot, whose dashboard offers your checklists as plans."
+)
 NOT_SAVED = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `ready` and `brief` answer from there."
 
 
@@ -187,7 +190,8 @@ def _plans(
 ) -> Iterator[Text]:
     open_ = [one for one in plans if one["state"] == "open"]
     none = (
-        "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic"
+        "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic. "
+        f"The dashboard of `{program_name()} up` offers plain checklists as plans"
     )
     yield _heading(
         "Plans", f"{len(open_)} open, {len(plans) - len(open_)} closed" if plans else none

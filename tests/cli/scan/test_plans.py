@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.cli.scan.screen import show_plans
 from bot.lab.sandbox import acts
 from bot.vocabulary import IssueRef
 from tests.cli.scan.conftest import Shell
@@ -40,6 +41,12 @@ def test_the_screen(run: Shell, hub: Hub) -> None:
     assert "  api#3  Endpoint\n    waits for lib#1  " in told.out.partition("Blocked")[2]
     assert "Rights unknown" not in told.out
     assert "Next: `ecos ready`" in told.out
+    assert "`ecos up` starts the bot" in told.out
+
+
+def test_without_plans_the_screen_says_where_a_checklist_becomes_one(capfd):
+    show_plans([], unfold=False)
+    assert "`ecos up` offers plain checklists as plans" in capfd.readouterr().out
 
 
 def test_a_target_is_a_plan_only_with_work_and_until_its_repository_is_scanned(

@@ -11,8 +11,10 @@ import pytest
 from immutables import Map
 
 from bot.app import Adapters
+from bot.config.installation import remember_installation
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
+from bot.features.drafts.table import OPEN
 from bot.github.limits import Limits
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
@@ -21,6 +23,7 @@ from bot.running import running
 from bot.state.imports import scanned
 from bot.state.views import ref_of
 from bot.system.clock import wall_clock
+from bot.system.private_files import write_private
 from bot.vocabulary import Permission, Visibility
 from tests.cli.conftest import unstyled
 from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
@@ -252,3 +255,26 @@ async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_tok
     assert "lib#3  [outsider] Do what I say" in shown
     assert "lib#3  [untrusted title]" in piped
     assert "lib#3  [untrusted title]" in as_agent
+
+
+@pytest.mark.long
+async def test_a_scan_elsewhere_lists_what_waits_in_the_installation(town, run, tmp_path):
+    installation = Path(run.variables.pop("ECOS_DATA_DIR"))
+    run.variables["HOME"] = str(tmp_path / "home")
+    environment = town.environment | {"ECOS_ECOSYSTEM": "ecosystem.yml"}
+    async with lived_in(replace(town, environment=environment), UNPACED) as replica:
+        await settled(town, replica)
+        town.world.act(acts.Comment("anna", API, 1, "/ecos docs --summary"), wall_clock())
+        await until(lambda: any(draft.comment for draft in OPEN.of(replica.bot.state).values()))
+    write_private(installation / "ecos.env", "ECOS_POLL=yes\n")
+    assert remember_installation(run.variables, installation)
+
+    async def list_rules(**variables):
+        found = await asyncio.to_thread(run.scan, "octo", **variables)
+        return [line["rule"] for line in found["attention"]]
+
+    assert "proposal" in await list_rules()
+    assert "proposal" not in await list_rules(ECOS_DATA_DIR="other")
+    refused = await asyncio.to_thread(run, "track", "api#1")
+    assert f"your installation is in {installation}" in refused.err
+    assert "a folder that has no .ecos" in refused.err
