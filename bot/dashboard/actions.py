@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 from bot.dashboard.page import Data, Forbidden, NotFound, Parts, Request, Viewer, iso
@@ -15,6 +15,7 @@ from bot.features.claims.runs.facts import LimitsCalled
 from bot.features.claims.runs.limits import is_base_failing
 from bot.features.claims.runs.service.requesting import TextNotApproved, is_plan, request_run
 from bot.features.drafts.handlers import JUDGING
+from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.say.replies import reply
 from bot.record.inbound import CommandSubmitted, FeatureInbound
@@ -38,6 +39,17 @@ _NO_RIGHT = message(
     "Your role on GitHub does not allow this. A draft needs write rights in its repository, all else triage rights."
 )
 _OUTDATED = (MistakeKind.NO_SUCH_ITEM, MistakeKind.NO_SUCH_DRAFT, MistakeKind.DRAFT_EDITED_SINCE)
+_NO_OPEN_LINES = message(
+    "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "
+    "A proposal appears only if a language model finds other work."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Notice:
+    """What an action has to say on the page that had its form."""
+
+    text: str
 
 
 def target(viewer: Viewer, item: IssueId) -> str:
@@ -165,10 +177,11 @@ async def _track(viewer: Viewer, request: Request) -> str:
     return f"/masters/{target(viewer, item)}"
 
 
-async def _split(viewer: Viewer, request: Request) -> None:
+async def _split(viewer: Viewer, request: Request) -> Notice | None:
     assert viewer.user is not None
     item = await _item(viewer, request)
     await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("split",)))
+    return None if open_lines(item, viewer.audience) else Notice(_NO_OPEN_LINES)
 
 
 async def _ask_for_changes(viewer: Viewer, request: Request) -> None:
@@ -248,7 +261,7 @@ async def _writes(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
     return True
 
 
-ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | None]]] = {
+ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | Notice | None]]] = {
     "/actions/track": _track,
     "/actions/split": _split,
     "/actions/run": _run,
@@ -261,7 +274,7 @@ ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | None]]] = {
     "/actions/pause": partial(_pause, paused=True),
     "/actions/resume": partial(_pause, paused=False),
 }
-"""Each returns the page to show next; ``None``: the one that had the form."""
+"""Each returns the page to show next; a notice or ``None``: the one that had the form."""
 CONFIRMATIONS = {
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),

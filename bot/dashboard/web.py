@@ -16,7 +16,7 @@ from starlette.routing import compile_path
 from starlette.types import Receive, Scope, Send
 
 from bot.config.dashboard import CALLBACK, LOOPBACK, URL, DashboardSettings, Open
-from bot.dashboard.actions import ACTIONS, CONFIRMATIONS
+from bot.dashboard.actions import ACTIONS, CONFIRMATIONS, Notice
 from bot.dashboard.cache import Cache
 from bot.dashboard.cookies import Cookies, Visit, same
 from bot.dashboard.live import Live, Stream
@@ -234,8 +234,9 @@ class Dashboard:
             viewer, _ = await self.viewers.of(visit.user)
             then = await action(viewer, Request(self.parts, {}, {}, form))
             self.parts.kept(Cache).catch_up()
-            response = RedirectResponse(then or _referrer(http), 303)
-            if done := CONFIRMATIONS.get(http.scope["path"]):
+            done = then.text if isinstance(then, Notice) else CONFIRMATIONS.get(http.scope["path"])
+            response = RedirectResponse(then if isinstance(then, str) else _referrer(http), 303)
+            if done:
                 self.cookies.set(response, "done", self.cookies.seal("done", done))
             return response
         page, request = self._admit(http)

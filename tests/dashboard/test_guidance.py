@@ -47,6 +47,7 @@ def test_home_offers_to_resume_a_paused_profile() -> None:
     assert "starts agents" not in home
     anna.post("/actions/resume", **form_in(home, "/actions/resume"))
     assert "starts agents" in anna.html("/")
+    assert "While <code>ecos up</code> or" in anna.html("/")
 
 
 @long

@@ -5,11 +5,13 @@ from dataclasses import replace
 import pytest
 
 from bot.features.claims.runs.operations import PREVIEW
+from bot.github.own.seal import sealed
 from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Ending
 from tests.dashboard.visitor import Visitor, form_in, with_key
-from tests.features.claims.harness import AgentHarness
+from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.crew import RunHarness
+from tests.features.claims.runs.test_faults import report_base
 from tests.features.claims.runs.test_requests import STRICT
 from tests.replica.harness import place
 
@@ -72,12 +74,48 @@ def test_run_starts_on_a_failing_base_only_if_that_was_known():
 
 
 @long
+def test_run_despite_a_failing_base_ends_with_that_failure():
+    harness = RunHarness(2, policy=STRICT)
+    anna = Visitor(harness, "anna")
+    press(anna, path_of(harness.issue), "run")
+    harness.end(harness.job(), Ending.BASE_FAILED)
+    press(anna, path_of(harness.issues[1]), "run")
+    harness.wait(MINUTE)
+    report_base(harness, None)
+    harness.end(harness.job(plan=None, issue=harness.issue), Ending.BASE_FAILED)
+    assert harness.next().job is None
+
+
+@long
+def test_run_despite_a_failing_base_lasts_while_it_fails_again():
+    harness = RunHarness(2, policy=STRICT)
+    anna = Visitor(harness, "anna")
+    press(anna, path_of(harness.issue), "run")
+    harness.end(harness.job(), Ending.BASE_FAILED)
+    press(anna, path_of(harness.issues[1]), "run")
+    harness.wait(MINUTE)
+    report_base(harness, "base-failed")
+    assert harness.job().despite_base
+
+
+@long
+def test_the_note_of_ecos_is_left_out_of_the_page_but_not_of_the_text_to_approve():
+    harness = RunHarness(policy=STRICT)
+    wish = harness.open("rita", "WAZAA", "A wish", sealed("Add a cart.", "A note", b"key", 1, ""))
+    harness.settle()
+    anna = Visitor(harness, "anna")
+    assert anna.json(path_of(wish))["text"] == "Add a cart."
+    assert "A note" in anna.html(f"{path_of(wish)}/approve")
+
+
+@long
 def test_the_page_of_an_issue_shows_its_run_and_sends_changes_to_the_agent():
     harness = RunHarness()
     job, tom, page = harness.job(), Visitor(harness, "tom"), path_of(harness.issue)
     harness.deliver(job)
     data = tom.json(page)
     assert (data["status"], data["pull_request"]["item"]["number"]) == ("in review", 60)
+    assert "in review" not in str(data["reasons"])
     assert [attempt["ending"] for attempt in data["attempts"]] == ["pull-request"]
     assert f'href="{page}#changes"' in tom.html("/")
     assert "/actions/" not in Visitor(harness, "rita").html(page)
@@ -85,6 +123,8 @@ def test_the_page_of_an_issue_shows_its_run_and_sends_changes_to_the_agent():
 
     assert press(tom, page, "changes", text="Round half to even.").status_code == 303
     assert "changes requested" in tom.html(page)
+    assert "Round half to even." in tom.html(page)
+    assert "Round half" not in Visitor(harness, "rita").html(page)
     (context,) = harness.run(harness.request(OPERATOR, harness.asking(), PREVIEW)).contexts
     assert "Round half to even." in str(context)
     assert "Round half" not in str([entry.entry for entry in harness.history.read()][-8:])
@@ -102,5 +142,17 @@ def test_a_new_installation_leads_from_a_plain_checklist_to_a_proposal():
 
     assert press(operator, "/", "track").headers["location"] == plan
     assert press(operator, "/", "split").status_code == 303
+    assert "Nothing to propose" not in operator.html(plan)
     harness.settle()
     assert "Add a cart" in operator.html(operator.json(plan)["buttons"]["proposal"])
+
+
+@long
+@pytest.mark.parametrize("body", ["No checklist.", "- [x] Add a cart\n- [ ] #31"])
+def test_split_says_that_no_line_lacks_an_issue(body):
+    harness = AgentHarness()
+    page = path_of(harness.open("anna", "WAZAA", "The shop", body))
+    harness.settle()
+    anna = Visitor(harness, "anna")
+    press(anna, page, "split")
+    assert "Nothing to propose" in anna.html(page)

@@ -14,8 +14,9 @@ from bot.errors import Outage
 from bot.features.claims.runs.limits import is_base_failing
 from bot.features.claims.runs.service.issue_text import digest_text, is_vouched
 from bot.features.claims.runs.service.requesting import is_plan
+from bot.github.own.seal import seal_in
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.claims import deciding_pull
+from bot.state.feature_tables.claims import Stage, deciding_pull
 from bot.state.feature_tables.repairs import is_agents, issue_of, open_requests
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.text.hidden import without_hidden
@@ -34,6 +35,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     reasons = (
         reason_words(reason, audience.short, language, audience.words)
         for reason in standing.reasons
+        if not (reason.taken and reason.taken.stage is Stage.IN_REVIEW)  # The status says that.
     )
     has_work = bool(list_issues_to_request(item, work))
     buttons = await offer_buttons(viewer, item, has_work_to_run=has_work)
@@ -45,7 +47,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     # An edit after the request withdraws the approval, and Run then asks for it again.
     is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
     return {
-        **_describe_text(viewer, item),
+        **_describe_text(viewer, item, with_note=False),
         "status": standing.status.value,
         "reasons": [without_markup(reason) for reason in reasons],
         "is_plan": item in work.masters,
@@ -64,19 +66,20 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
 async def _show_text_to_approve(viewer: Viewer, request: Request) -> Data:
     """This page is not live, so that its form names the text that was read."""
     item = viewer.find(**request.path)
-    shown = _describe_text(viewer, item)
+    shown = _describe_text(viewer, item, with_note=True)
     return shown | {"may_approve": await _needs_approval(viewer, item, request.parts)}
 
 
-def _describe_text(viewer: Viewer, item: IssueId) -> Data:
-    """``text`` is what an agent would get."""
+def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> Data:
+    """``with_note``: as an agent gets it, with the note that ecos wrote it. Anybody can forge that note."""
     audience = viewer.audience
     issue = audience.state.items[item]
     body = (audience.words(issue.body) if issue.body else None) or ""
+    seal = None if with_note else seal_in(body)
     return {
         "item": viewer.item(item),
         "author": issue.author.login,
-        "text": without_hidden(body).strip(),
+        "text": without_hidden(seal.removed() if seal else body).strip(),
         "version": digest_text(audience.words(issue.title) or "", body),
     }
 
@@ -101,9 +104,21 @@ def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> Data |
     return {
         "item": viewer.item(pull.id),
         "changes_asked": pull.is_open_pull and any(open_requests(pull.id, state)),
+        "wishes": _list_own_wishes(viewer, pull.id),
         "may_ask": may_triage and is_repairable and is_here,
         "longest": LONGEST_ANSWER,
     }
+
+
+def _list_own_wishes(viewer: Viewer, pull: IssueId) -> list[str]:
+    """List the changes that the viewer asked for and that still wait. Others may have written in hidden threads."""
+    wishes = []
+    for request in open_requests(pull, viewer.audience.state):
+        wish = request.wish
+        is_own = wish and viewer.user and wish.by.login == viewer.user.login
+        if wish and is_own and (text := viewer.audience.words(wish.words.text)):
+            wishes.append(text[wish.words.start : wish.words.end])
+    return wishes
 
 
 _PATH = "/issues/{owner}/{repo}/{number:int}"
