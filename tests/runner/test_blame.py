@@ -145,7 +145,7 @@ async def test_wait_for_the_base_ends_without_the_clone_and_with_a_renamed_defau
     machine.configure(test=(("true",),))
     old_remote = replace(await machine.parts.pulls.remote(API), default_branch="old")
     watch = BaseWatch(machine.parts, "laptop")
-    watch.note_failure(Base("shop/api", old_remote, "old", commit=""))
+    watch.note_failure(Base("shop/api", old_remote, "old", commit=""), machine.parts.profile)
     assert await watch.try_again([runs.WaitingRepository(name="shop/api", faults=1, is_due=True)])
 
 

@@ -222,5 +222,5 @@ async def test_an_agent_that_changes_an_lfs_file_is_told(lab: Lab) -> None:
     attributes = {".gitattributes": "*.png filter=lfs\n"}
     lab.scripts.set(item, Step(write={**attributes, "a.png": "big"}), Step(write={"a.png": ""}))
     _, said = await start(lab, "--once")
-    assert "changes to Git LFS files cannot be pushed: a.png" in said
-    assert "cannot be pushed: a.png" in lab.scripts.starts(item)[1].prompt
+    assert "a.png belongs in Git LFS" in said
+    assert "a.png belongs in Git LFS" in lab.scripts.starts(item)[1].prompt

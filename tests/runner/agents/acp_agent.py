@@ -26,7 +26,8 @@ class Agent:
             raise acp.RequestError.auth_required()
         self._folder = Path(cwd)
         servers = "".join(server.model_dump_json() for server in mcp_servers)
-        (self._folder / "server.json").write_text(servers, "utf-8")
+        # It has the token, so it goes into the agent's own folder, and not into the work.
+        (Path(os.environ["GH_CONFIG_DIR"]) / "server.json").write_text(servers, "utf-8")
         return schema.NewSessionResponse(session_id="s")
 
     async def prompt(self, prompt: list[Any], **_: Any) -> schema.PromptResponse:

@@ -240,7 +240,7 @@ async def test_a_turn_over_acp(tmp_path: Path, how: str, kind: str) -> None:
     if how == "works":
         assert (job.workspace / "prompt.txt").read_text("utf-8") == prompt
         assert ("\nI write a file.\n" in ending.output, progress.dollars) == (True, 0.25)
-        server = json.loads((job.workspace / "server.json").read_text("utf-8"))
+        server = json.loads((job.files / "server.json").read_text("utf-8"))
         assert (Path(server["command"]).stem, server["args"]) == ("ecos-bot", ["mcp"])
         assert [variable["value"] for variable in server["env"]] == [TOKEN]
 
