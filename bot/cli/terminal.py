@@ -1,6 +1,5 @@
 """Gives commands the environment, the data folder and its settings file, ``--json``, and the answer to a question."""
 
-import sys
 from collections.abc import Callable, Mapping
 from functools import wraps
 from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
@@ -14,6 +13,7 @@ from bot.config.installation import with_installation
 from bot.config.saved import read_saved, with_saved
 from bot.config.variables import data_dir, texts_of
 from bot.errors import UserMistake
+from bot.system.terminal import has_terminal
 
 if TYPE_CHECKING:
     from bot.cli.output.redaction import Redaction
@@ -108,7 +108,7 @@ def confirm_erasure() -> None:
 
 def confirm(question: str, done: str) -> None:
     """Return if the answer is yes. Raises UserMistake, which says that nothing was ``done``."""
-    if sys.stdin is None or not sys.stdin.isatty():
+    if not has_terminal():
         raise UserMistake(
             f"Nothing was {done}: there is no terminal to ask on. Check what is listed above, then add --yes."
         )

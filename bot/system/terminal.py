@@ -37,6 +37,20 @@ def this_program() -> str:
     return f"& {word}" if WINDOWS and word != sys.argv[0] else word
 
 
+def has_terminal() -> bool:
+    """Whether a person can type into standard input."""
+    if sys.stdin is None or not sys.stdin.isatty():
+        return False
+    if sys.platform == "win32":
+        import ctypes  # noqa: PLC0415 only Windows needs them
+        import msvcrt  # noqa: PLC0415
+
+        # There, NUL also counts as a terminal. Only a console has a mode.
+        handle = ctypes.c_void_p(msvcrt.get_osfhandle(sys.stdin.fileno()))
+        return bool(ctypes.windll.kernel32.GetConsoleMode(handle, ctypes.byref(ctypes.c_ulong())))
+    return True
+
+
 def quote(word: str) -> str:
     if not WINDOWS:
         return shlex.quote(word)

@@ -5,10 +5,10 @@ from textwrap import indent
 import click
 
 from bot.cli.output.formatting import counted, one_line, show
-from bot.cli.output.questions import has_terminal
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import INSPECT, REQUEST
 from bot.runner.parts import Parts
+from bot.system.terminal import has_terminal
 from bot.text.hidden import without_hidden
 from bot.vocabulary import IssueRef, RepoName
 

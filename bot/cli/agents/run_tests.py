@@ -8,7 +8,6 @@ from collections.abc import Mapping, Sequence
 import click
 
 from bot.cli.output.formatting import columns, show
-from bot.cli.output.questions import has_terminal
 from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import refuse_redirect, user_auth
@@ -16,7 +15,7 @@ from bot.errors import UserMistake
 from bot.runner.agents.profiles import Steps, load_accepted, locate_accepted
 from bot.runner.agents.usual_tests import accept_tests, propose_tests
 from bot.system.places import find_command
-from bot.system.terminal import join
+from bot.system.terminal import has_terminal, join
 from bot.vocabulary import RepoName
 
 

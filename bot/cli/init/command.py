@@ -18,7 +18,7 @@ from bot.cli.init.options import Options, list_options
 from bot.cli.init.preview import Preview, preview
 from bot.cli.init.privacy import explain_privacy, list_organizations
 from bot.cli.output.formatting import counted, show, show_result, wants_json
-from bot.cli.output.questions import ask, has_terminal
+from bot.cli.output.questions import ask
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import Reader, problem_of, scan_environment
 from bot.cli.scan.session import Session
@@ -31,7 +31,7 @@ from bot.config.user_token import SIGN_IN
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.record.policy import Selection, selects
-from bot.system.terminal import program_name, this_program
+from bot.system.terminal import has_terminal, program_name, this_program
 from bot.vocabulary import IssueRef
 
 POLICY = "ECOS_ECOSYSTEM"

@@ -32,7 +32,7 @@ from bot.config.saved import read_saved
 from bot.config.settings import Settings, read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.system.terminal import WINDOWS, command_line, unsetting
+from bot.system.terminal import WINDOWS, command_line, has_terminal, unsetting
 
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
@@ -247,7 +247,7 @@ def _has_screen(environment: Mapping[str, str]) -> bool:
     if environment.keys() & {"SSH_CONNECTION", "SUDO_USER"}:
         return False
     return bool(environment.get("DISPLAY") or environment.get("WAYLAND_DISPLAY")) or (
-        sys.platform in ("darwin", "win32") and sys.stdin.isatty()
+        sys.platform in ("darwin", "win32") and has_terminal()
     )
 
 

@@ -1,6 +1,5 @@
 """Asks the user a question on the terminal."""
 
-import sys
 from collections.abc import Callable
 from typing import TypeVar
 
@@ -10,11 +9,6 @@ from bot.cli.output.formatting import show, wants_json
 from bot.errors import Misconfigured, UserMistake
 
 Answer = TypeVar("Answer")
-
-
-def has_terminal() -> bool:
-    """Whether somebody can be asked."""
-    return bool(sys.stdin and sys.stdin.isatty())
 
 
 def ask(question: str, proposed: str, read: Callable[[str], Answer]) -> Answer:

@@ -11,13 +11,13 @@ from pathlib import Path
 from bot.cli.init.files import NAME, save_settings
 from bot.cli.init.options import Options
 from bot.cli.output.formatting import show
-from bot.cli.output.questions import ask, has_terminal
+from bot.cli.output.questions import ask
 from bot.cli.terminal import Terminal
 from bot.cli.up.model import EXAMPLE, NONE, read_model
 from bot.cli.up.place import is_set_up
 from bot.config.folder import make_folder
 from bot.config.variables import data_dir, texts_of
-from bot.system.terminal import renamed
+from bot.system.terminal import has_terminal, renamed
 
 AGENT = "ECOS_AGENT"
 
