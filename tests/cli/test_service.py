@@ -72,7 +72,6 @@ async def test_a_github_that_fails_is_quoted_with_the_next_try(tmp_path: Path) -
     assert "GitHub answered 502 when asked for comments; tried again at 20" in wait["why"]
 
 
-@pytest.mark.long
 async def test_where_the_app_is_installed_nowhere_nobody_is_served(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         life.world.store = replace(

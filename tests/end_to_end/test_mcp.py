@@ -175,7 +175,6 @@ async def test_stdio_in_a_run_offers_only_the_tools_of_runs() -> None:
     assert names == {"ask", "block", "claim", "context", "discovered", "note"}
 
 
-@pytest.mark.long
 async def test_stdio_outlives_the_bot_and_needs_a_token(tmp_path: Path) -> None:
     async with sandbox(tmp_path) as life:
         async with lived_in(life) as replica:

@@ -94,7 +94,6 @@ def test_a_text_that_nobody_edits_meanwhile_stays(field: str, news: str) -> None
     assert harness.said(PLAN) == []
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("field", WRONG)
 def test_an_edit_that_crossed_is_put_back_or_the_thread_is_told(field: str) -> None:
     lost = 0

@@ -75,7 +75,6 @@ async def test_work_that_an_outage_interrupted_is_kept_and_not_published(machine
     assert "broke off" not in machine.lab.pulls()["shop/api#1"][0].body
 
 
-@long
 async def test_no_trial_starts_after_the_days_last_attempt(machine):
     await machine.run_once(f"{record_start(machine)}; exit 1", attempts=1, daily_attempts=1)
     assert count_starts(machine) == 1
@@ -122,7 +121,6 @@ async def test_retry_releases_what_failures_hold_and_leaves_a_stop(machine):
     assert list(machine.lab.pulls()) == ["shop/api#1"]
 
 
-@long
 async def test_outage_does_not_charge_an_unknown_cost(machine):
     assert await machine.run_once("exit 1", dollars=2) == ["agent-failed"]
     assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0

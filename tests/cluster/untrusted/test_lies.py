@@ -136,7 +136,6 @@ async def test_forgeries_at_the_executor_do_not_keep_it_from_fetching_a_dropped_
         assert "/ecos link" in group.life.comments()[0]
 
 
-@pytest.mark.long
 async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path) -> None:
     async with parties(tmp_path) as group:
         group["a"].shell.yield_lead()
