@@ -24,7 +24,7 @@ UNRENEWED = 0.7
 """The part of that time without an answer after which the agent is stopped. A last beat and its end need the rest."""
 
 
-def _used(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
+def _read_earlier_use(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
     """Seconds and dollars, before this runner took the attempt. The bot does not store each beat."""
     if saved.token != job.token:
         return job.seconds, job.dollars
@@ -43,7 +43,7 @@ class Claim:
         self.stage: Stage = "prepare"
         self.activity = "preparing"
         """What the table of slots shows."""
-        self.progress = supervise.Progress(self._started)
+        self.progress = supervise.Progress(self._note_start)
         self.trial = supervise.Progress()
         """Of the trivial task, whose time and cost count for this attempt."""
         self.is_publishing = False
@@ -55,7 +55,7 @@ class Claim:
         self._resize = resize
         self._secrets = parts.secrets(job)
         self._files = parts.folder.issue(job.item)
-        self._seconds_before, self._dollars_before = _used(job, self._files.read())
+        self._seconds_before, self._dollars_before = _read_earlier_use(job, self._files.read())
         self._ran = False
         self._beat_now = asyncio.Event()
 
@@ -108,12 +108,11 @@ class Claim:
         event = replace(event, detail=self._secrets.mask(event.detail))
         self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
 
-    def _started(self) -> None:
+    def _note_start(self) -> None:
         self._ran = True
         self._beat_now.set()  # the bot charges a lost runner only if it knows that the agent started
-        with suppress(
-            OSError
-        ):  # a closed output is no fault of the agent: the next report raises it
+        # A closed output is no fault of the agent: the next report raises it.
+        with suppress(OSError):
             self.report(Event(event="started"))
 
     def may_report_cost(self) -> bool:

@@ -77,7 +77,7 @@ async def with_actions(data: Data, viewer: Viewer, parts: Parts) -> Data:
     asked, stopped = data["questions"], data["stopped"]
     rows = [one for item in asked["rows"] if (one := await question(viewer, item))]
     runs = await run_rows(
-        viewer, parts, (one for one in stopped["rows"] if is_stopped(one, viewer.audience.state))
+        viewer, parts, (item for item in stopped["rows"] if is_stopped(item, viewer.audience.state))
     )
     names = data["profiles"]["rows"]
     profiles = [row for row in await paused(viewer, parts) if row["name"] in names] if names else []
@@ -130,7 +130,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     others = brief([signal for signal in found if signal.rule not in GROUPS])
     entries = find_needs(found, audience)
     lines = shorten([entry for entry in entries if entry.item] + list_advice(found))
-    threads = {one.item for one in OPEN.of(state).values()}
+    threads = {draft.item for draft in OPEN.of(state).values()}
     rows = [
         summary
         | {"risk": (risk := _risk(one, summary, found)) and risk.value}

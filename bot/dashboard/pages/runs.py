@@ -42,7 +42,8 @@ async def running(viewer: Viewer, parts: Parts) -> list[Data]:
 
 async def paused(viewer: Viewer, parts: Parts) -> list[Data]:
     """The profiles that are paused or at a limit of the day, for the macro ``profiles``."""
-    return [one for one in await _profiles(viewer, parts) if one["paused"] or one["spent_limit"]]
+    profiles = await _profiles(viewer, parts)
+    return [profile for profile in profiles if profile["paused"] or profile["spent_limit"]]
 
 
 def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:

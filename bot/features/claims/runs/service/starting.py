@@ -161,7 +161,7 @@ class Starter:
         """``None`` for a repair that GitHub does not answer for or has closed, so that other work goes on."""
         try:
             branch = await branch_of(caller, pull, must_be_open=True) if pull else None
-            return await self._described(caller, item, pull, branch)
+            return await self._describe_job(caller, item, pull, branch)
         except Outage as outage:
             if pull is None:
                 raise
@@ -187,7 +187,7 @@ class Starter:
         held = claim_of(booking, caller.state) and item.repo in caller.works
         if held and ((pull and not booking.turn) or await self._vouched(caller, item)):
             branch = await branch_of(caller, pull.id) if pull else None
-            job = await self._described(caller, item, pull.id if pull else None, branch)
+            job = await self._describe_job(caller, item, pull.id if pull else None, branch)
             if booking.turn or pull is None or is_runners(job.branch or "", item):
                 secret, time = new_token(), time_until_lost(booking, now)
                 await self._calls.decide(
@@ -254,7 +254,7 @@ class Starter:
         )
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
-    async def _described(
+    async def _describe_job(
         self, caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None
     ) -> types.Job:
         """The job without what the log decides. A waived dependency is left out: it would hold the pull request."""
