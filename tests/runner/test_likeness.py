@@ -11,6 +11,7 @@ from bot.runner.blame.likeness import (
     describe_failure,
     is_contained,
     is_same_error,
+    keep_stable_lines,
 )
 
 
@@ -68,3 +69,22 @@ def test_end_of_an_acp_turn_is_not_among_the_last_words():
         for text in outputs
     )
     assert not is_same_error(outage, refusal)
+
+
+@pytest.mark.parametrize(
+    ("first_run", "second_run", "on_work", "is_the_bases"),
+    [
+        ("", "", "", True),
+        ("", "", "SyntaxError: invalid syntax", False),
+        ("cannot open /tmp/kqx", "cannot open /tmp/wbz", "cannot open /tmp/hhm", True),
+        ("cannot open /tmp/kqx", "cannot open /tmp/wbz", "File app.py\nSyntaxError", False),
+    ],
+)
+def test_exit_code_alone_does_not_make_a_failure_the_bases(
+    first_run, second_run, on_work, is_the_bases
+):
+    on_base = keep_stable_lines(
+        describe(describe_failure, first_run, "base"),
+        describe(describe_failure, second_run, "base"),
+    )
+    assert is_contained(on_base, describe(describe_failure, on_work, "12")) == is_the_bases

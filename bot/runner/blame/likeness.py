@@ -24,6 +24,8 @@ class Failure:
     """Such as "the agent exited with code 1"."""
     lines: tuple[str, ...]
     """The end of its log. A short one begins with the command."""
+    varying_lines: int = 0
+    """How many more lines it printed, which a second run did not repeat."""
 
 
 def describe_failure(ended: supervise.Ending, job: launch.Job) -> Failure:
@@ -45,14 +47,20 @@ def describe_agent_failure(ended: supervise.Ending, job: launch.Job) -> Failure:
 
 def is_contained(on_base: Failure, on_work: Failure) -> bool:
     """Whether the work shows the failure of the base. It may have more failures of its own."""
+    if on_base.ending != on_work.ending:
+        return False
+    if len(on_base.lines) <= 1:
+        # Only the command is known of the base, so any further output of the work is a failure of its own.
+        return len(on_work.lines) <= len(on_base.lines) + on_base.varying_lines
     last_lines = on_base.lines[-_COMPARED_LINES:]
     shared = sum(line in on_work.lines for line in last_lines)
-    return on_base.ending == on_work.ending and shared >= _SHARE_OF_LINES * len(last_lines)
+    return shared >= _SHARE_OF_LINES * len(last_lines)
 
 
 def keep_stable_lines(first: Failure, second: Failure) -> Failure:
     """Return ``first`` without the lines that a second run of the same program did not repeat."""
-    return Failure(first.ending, tuple(line for line in first.lines if line in second.lines))
+    stable_lines = tuple(line for line in first.lines if line in second.lines)
+    return Failure(first.ending, stable_lines, len(first.lines) - len(stable_lines))
 
 
 def is_same_error(first: Failure, second: Failure) -> bool:
