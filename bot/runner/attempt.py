@@ -296,8 +296,6 @@ class Attempt:
         if fault and not did_work and progress.dollars is None:
             # It did not reach its model, and must not be charged its whole allowance.
             progress.dollars = 0
-        if fault:
-            self.claim.kept_in = ""
         return fault
 
     @property

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import aclosing
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import pytest
@@ -34,6 +34,8 @@ class Machine:
     lab: Lab
     parts: Parts
     offline: asyncio.Event
+    events: list = field(default_factory=list)
+    """What the last ``run_once`` reported."""
 
     async def claim_issue(self, agent: str, test: str = "true") -> Attempt:
         """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
@@ -51,7 +53,7 @@ class Machine:
         """Run two shell scripts as ``ecos run --once`` does, and return the endings."""
         await self.lab.stage.rest()
         self.configure(command=("sh", "-c", agent), test=(("sh", "-c", test),))
-        events = []
+        events = self.events = []
         request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.Limits(**limits))
         await Runner(replace(self.parts, report=events.append), request, once=True).run()
         await self.lab.stage.rest()

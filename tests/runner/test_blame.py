@@ -75,6 +75,14 @@ async def test_work_that_an_outage_interrupted_is_kept_and_not_published(machine
     assert "broke off" not in machine.lab.pulls()["shop/api#1"][0].body
 
 
+@long
+async def test_output_says_where_the_work_is_kept_after_an_outage(machine):
+    machine.lab.open("api", "Add an index")
+    await machine.run_once(f"grep -q ecos-trial || {WORK}; echo Bad Gateway; exit 1")
+    details = [event.detail for event in machine.events if event.ending == "agent-failed"]
+    assert "The work is kept in" in details[0]
+
+
 async def test_no_trial_starts_after_the_days_last_attempt(machine):
     await machine.run_once(f"{record_start(machine)}; exit 1", attempts=1, daily_attempts=1)
     assert count_starts(machine) == 1
