@@ -3,14 +3,18 @@
 import pytest
 
 from bot.dashboard.pages.drafts import as_html
+from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.table import OPEN
+from bot.features.sessions.yjs.store import Store
 from bot.lab.sandbox import acts
-from bot.record.inbound import CommandSubmitted
+from bot.record.inbound import CommandSubmitted, OperatorSpoke
+from bot.record.payload import Received
 from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.drafts.split.test_split import HERE, PLAN, WAZAA, World
 from tests.features.drafts.test_lines import Plan
+from tests.features.polling.harness import PollingHarness
 
 APPROVE = "/actions/approve"
 long = pytest.mark.long
@@ -69,16 +73,60 @@ def test_a_split_needs_write_rights_in_each_of_its_repositories() -> None:
     assert (site.filed(), [*OPEN.of(site.state)]) == ([], [])
 
 
-@long
-def test_an_edit_on_github_that_ecos_has_not_heard_of_refuses_the_approval() -> None:
-    site = split()
-    anna, proposal = Visitor(site, "anna"), site.proposal()
+class PolledSite(PollingHarness, Site):
+    """ecos polls with anna's token, and has proposed a split."""
+
+    def __init__(self) -> None:
+        self._edits = Store(None)
+        super().__init__("anna")
+        self.rewrite("anna", HERE, PLAN)
+        self.say("anna", HERE, "/ecos split")
+        self.catch_up()
+
+    def untick_first_issue(self) -> None:
+        """No poll follows."""
+        proposal = self.proposal()
+        self.edit("anna", proposal.id, proposal.body.replace("[x] N1", "[ ] N1"))
+        self.sleep(2_000)
+
+    def list_filed(self) -> list[str]:
+        self.catch_up()
+        return [part.key for split in SPLITS.of(self.state).values() for part in split.parts]
+
+
+def test_an_approval_before_the_poll_of_an_edit_says_to_wait_for_it() -> None:
+    site = PolledSite()
+    anna = with_key(site)
     form = form_in(anna.html(site.page()), APPROVE)
-    site.world.act(
-        acts.EditComment("anna", proposal.id, proposal.body.replace("Alerts", "Mails")), site.now
-    )
-    assert anna.post(APPROVE, **form).status_code == 400
-    assert site.filed() == []
+    site.untick_first_issue()
+    refusal = anna.post(APPROVE, **form)
+    assert refusal.status_code == 400
+    assert "If you have just edited it, I have not read that yet" in refusal.text
+    assert "--link-theory" not in refusal.text
+    assert site.list_filed() == []
+
+    assert "This has changed" in anna.post(APPROVE, **form).text
+    anna.post(APPROVE, **form_in(anna.html(site.page()), APPROVE))
+    assert site.list_filed() == ["N2", "N3"]
+
+
+@long
+def test_the_terminal_approves_an_edit_only_after_its_poll() -> None:
+    site = PolledSite()
+    site.untick_first_issue()
+    site.propose(Received(OperatorSpoke("root", ("approve",))), "terminal:1")
+    assert site.list_filed() == []
+    assert "draft-not-shown" in repr(site.told["terminal:1"])
+    site.type("approve")
+    assert site.list_filed() == ["N2", "N3"]
+
+
+@long
+def test_a_comment_approves_the_edit_that_the_same_poll_finds() -> None:
+    site = PolledSite()
+    site.untick_first_issue()
+    site.say("anna", HERE, "/ecos approve")
+    assert site.list_filed() == ["N2", "N3"]
 
 
 def test_the_lines_of_a_plan_are_edited() -> None:

@@ -234,7 +234,7 @@ def test_a_draft_that_was_never_shown_says_so() -> None:
     harness.say("anna", PLAN, "/ecos unmute")
     harness.flow()
 
-    assert "It was never posted" in approve(harness)
+    assert "it was never posted" in approve(harness)
 
 
 def test_who_says_so_before_it_shows_has_seen_nothing() -> None:
