@@ -10,9 +10,9 @@ from urllib.parse import urlsplit
 
 from bot.errors import Outage
 from bot.github.http import LOOPBACK
-from bot.github.objects import Named, Shape, parse
+from bot.github.objects import ItemRead, Named, Shape, parse
 from bot.github.port import Answer, Call, GitHub
-from bot.github.reader import if_present, parsed, repository_path, spoken
+from bot.github.reader import if_present, parsed, read_item, repository_path, spoken
 from bot.vocabulary import IssueRef, RepoName
 
 
@@ -99,6 +99,11 @@ class Pulls:
         if issue is None:
             return False
         return issue.state == "closed" or issue.number != ref.number
+
+    async def fetch_issue(self, ref: IssueRef) -> ItemRead | None:
+        """Return the issue as GitHub shows it now, or ``None`` if it is gone."""
+        path = f"{repository_path(ref.repo)}/issues/{ref.number}"
+        return read_item(await self.github.send(Call(None, "GET", path)))
 
     async def add_label(self, ref: IssueRef, label: str) -> None:
         path, what = f"{repository_path(ref.repo)}/issues/{ref.number}/labels", f"a label for {ref}"

@@ -7,6 +7,7 @@ import click
 from bot.cli.output.formatting import counted, one_line, show
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import INSPECT, REQUEST
+from bot.features.claims.runs.service.issue_text import digest_text
 from bot.runner.parts import Parts
 from bot.system.terminal import has_terminal
 from bot.text.hidden import without_hidden
@@ -66,7 +67,24 @@ async def _offer_labels(parts: Parts, plan: str) -> None:
     for issue in filter(_ask_for_approval, barred):
         await _send_request(parts, issue, "")
         if inspection.label and issue.lacks_label:
-            await parts.pulls.add_label(_parse_name(issue.item), inspection.label)
+            await _label_if_unchanged(parts, issue, inspection.label)
+
+
+async def _label_if_unchanged(parts: Parts, issue: runs.Candidate, label: str) -> None:
+    """Set the label, unless GitHub has another text than the one that the operator was asked about.
+
+    An edit after this check is so close to the label that the label does not approve it.
+    """
+    ref = _parse_name(issue.item)
+    current = await parts.pulls.fetch_issue(ref)
+    if current and digest_text(current.title, current.body or "") == issue.text_digest:
+        await parts.pulls.add_label(ref, label)
+        return
+    show(
+        f"{issue.item} is not labelled: it has changed on GitHub since ecos read it. "
+        "Run this command again in a few minutes.",
+        err=True,
+    )
 
 
 def _ask_for_approval(issue: runs.Candidate) -> bool:

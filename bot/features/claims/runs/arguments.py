@@ -85,10 +85,11 @@ class UnapprovedText(Struct, frozen=True):
 
 
 class Candidate(Struct, frozen=True, kw_only=True):
-    """An open issue, and what it lacks before an agent may take it."""
+    """An open issue, and what it lacks before an agent may take it. ``text_digest`` names its text as ecos knows it."""
 
     item: str
     title: str
+    text_digest: str
     lacks_label: bool
     unapproved: UnapprovedText | None
 

@@ -83,10 +83,10 @@ class _PollingHarness(RunHarness):
         self.wait(3 * MINUTE)
 
 
-def start_polling(parts: int = 1, token: str | None = "ghp_anna") -> RunHarness:
+def start_polling(parts: int = 1, token: str | None = "ghp_anna", **more: Any) -> RunHarness:
     """Start a harness whose bot polls, with a personal token or else as an App."""
     store = seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     store = replace(store, user_tokens=store.user_tokens.update(tokens))
     course = Course(limits=Limits(polling=Polling()), token=token)
-    return _PollingHarness(parts, course=course, store=store)
+    return _PollingHarness(parts, course=course, store=store, **more)

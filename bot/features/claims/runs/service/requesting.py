@@ -39,13 +39,15 @@ async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
     issue = caller.state.items.get(item)
     if issue is None:
         raise UserMistake(f"{caller.name(item)} is gone")
+    text_digest = digest_known_text(caller, item)
     unapproved = None
     if not has_voucher:
         body = caller.words(issue.body) or ""
-        unapproved = types.UnapprovedText(issue.author.login, body, digest_known_text(caller, item))
+        unapproved = types.UnapprovedText(issue.author.login, body, text_digest)
     return types.Candidate(
         item=str(caller.name(item)),
         title=caller.words(issue.title) or "",
+        text_digest=text_digest,
         lacks_label=lacks_label(item, caller.state),
         unapproved=unapproved,
     )
