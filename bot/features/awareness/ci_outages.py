@@ -31,8 +31,8 @@ def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
     pulls = {pull for item in items for pull in closers(item, state) if pull.repo in work.watched}
     causes = defaultdict[tuple[Concern, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
     # The line about the runner says already that these bases fail.
-    faults = work.runner_faults.items()
-    named_by_runners = {item.repo for item, attempt in faults if attempt.ending in BASE_FAULTS}
+    sightings = work.runner_faults.values()
+    named_by_runners = {seen.item.repo for seen in sightings if seen.attempt.ending in BASE_FAULTS}
     for pull in sorted(pulls):
         for run in failed_runs(pull, state) if is_agents(pull, state) else ():
             rule = _find_rule(pull, run, state)

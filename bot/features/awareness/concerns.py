@@ -42,10 +42,16 @@ def held(item: IssueId, work: OpenWork) -> Signal | None:
 
 
 def runner(item: IssueId, work: OpenWork) -> Signal | None:
-    """Return the signal for a fault that pauses a profile or holds up a repository. Each fault has one."""
-    if (attempt := work.runner_faults.get(item)) is None or attempt.ended is None:
+    """Return the signal for a fault that pauses a profile or holds up a repository. Each fault has one.
+
+    Its evidence is the issue that showed the fault, if that is another one.
+    """
+    sighting = work.runner_faults.get(item)
+    if sighting is None or sighting.attempt.ended is None:
         return None
-    return Signal(Concern.RUNNER, item, attempt.ended, weight=1 + len(work.around(item).dependents))
+    evidence = () if sighting.item == item else (sighting.item,)
+    weight = 1 + len(work.around(item).dependents)
+    return Signal(Concern.RUNNER, item, sighting.attempt.ended, evidence, weight=weight)
 
 
 def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:

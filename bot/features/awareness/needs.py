@@ -159,7 +159,7 @@ def _build_stopped(item: IssueId, state: State) -> Entry:
 
 def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
     """Find the profiles that are paused or at a limit of the day, unless their fault has the signal ``runner``."""
-    attempts = work.runner_faults.values()
+    attempts = [sighting.attempt for sighting in work.runner_faults.values()]
     reported = {attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS}
     for name in sorted(ACCOUNTS.of(work.state)):
         budget = budget_of(name, work.state, work.now)
@@ -174,7 +174,7 @@ def _wrap_signal(signal: Signal, work: OpenWork) -> Entry:
     cause: tuple[object, ...]
     match signal.rule:
         case Concern.RUNNER:
-            attempt = work.runner_faults[signal.item]
+            attempt = work.runner_faults[signal.item].attempt
             where = attempt.profile if attempt.ending in PROFILE_FAULTS else signal.item.repo
             cause = attempt.ending, where
         case Concern.CI_NOT_STARTED:

@@ -4,13 +4,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 
-from bot.features.awareness.runner_faults import find_runner_faults
+from bot.features.awareness.runner_faults import Sighting, find_runner_faults
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.cycles import components
 from bot.state.feature_tables.activity import moved_at
-from bot.state.feature_tables.attempts import Attempt
 from bot.state.feature_tables.claims import CLAIMS, marked
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
@@ -57,8 +56,8 @@ class OpenWork:
         self._habits = known
 
     @cached_property
-    def runner_faults(self) -> dict[IssueId, Attempt]:
-        return find_runner_faults(self.model, self.seen & self.watched)
+    def runner_faults(self) -> dict[IssueId, Sighting]:
+        return find_runner_faults(self.model, self.seen & self.watched, self.now)
 
     def around(self, item: IssueId) -> Neighbors:
         if (known := self._around.get(item)) is None:

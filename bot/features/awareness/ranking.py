@@ -51,6 +51,7 @@ def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
     parents = {one for item in linked for one in work.around(item).parents}
     tables = (table.of(audience.state) for table in (*HOLDS, AGENT_RUNS))
     held = {item for table in tables for item in table if item in items}
+    held.update(work.runner_faults)
     found = _found(linked | held, planned, parents, work)
     unapproved = (concerns.unapproved(item, work) for item in items - linked - held)
     return _ranked((*found, *unapproved, *concerns.orphans(opened, planned, work)), work)
@@ -174,12 +175,13 @@ def sentence(
     if signal.rule is Concern.UNAPPROVED:
         values["label"] = audience.state.policy.agent_rules.label or ""
     if signal.rule is Concern.RUNNER:
-        run = AGENT_RUNS.of(audience.state).get(signal.item)
+        shown_by = evidence[0] if evidence else signal.item
+        run = AGENT_RUNS.of(audience.state).get(shown_by)
         last = (
             next((one for one in run.attempts if one.ended == signal.since), None) if run else None
         )
         values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
-        values["name"] = str(audience.short(signal.item))
+        values["name"] = str(audience.short(shown_by))
     if signal.rule in ci_outages.RULES:
         values |= ci_outages.describe_check(signal, audience)
     if signal.rule in _ASKED:

@@ -12,7 +12,8 @@ from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, WAZAA, Shift
-from tests.features.claims.runs.crew import PROFILE, RunHarness
+from tests.features.claims.runs.crew import CHORE, PROFILE, RunHarness
+from tests.features.claims.runs.test_faults import report_base
 
 
 def view(harness):
@@ -76,6 +77,23 @@ def test_a_paused_profile_has_one_line_and_is_hidden_from_guests():
     assert Visitor(harness).json("/")["profiles"] == {"rows": [], "total": 0}
 
     anna.post("/actions/resume", profile=PROFILE)
+    assert list_rules(harness) == []
+
+
+def test_a_failing_base_is_listed_while_work_waits_for_it():
+    harness = RunHarness(2)
+    closed, waiting = harness.issues
+    harness.does(acts.CloseIssue, "anna", CHORE)
+    harness.end(harness.job(), Ending.BASE_FAILED)
+    before = list_needs(view(harness))[0]
+    harness.does(acts.CloseIssue, "anna", closed)
+
+    after = list_needs(view(harness))[0]
+    assert (after.rule, after.key, after.since) == ("runner", before.key, before.since)
+    assert after.item == harness.id(waiting)
+    assert f"ecos run logs '{closed}'" in describe(after, view(harness))
+
+    report_base(harness, None)
     assert list_rules(harness) == []
 
 
