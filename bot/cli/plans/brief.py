@@ -41,7 +41,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
             show(f"As of {minute(now)}, when the log ends.", err=True)
         found = signals(audience)
         entries = find_needs(found, audience) + list_advice(found)
-        entries = [entry for entry in entries if (entry.since or 0) >= start]
+        entries = [entry for entry in entries if entry.since is None or entry.since >= start]
         lines = [(entry, 0) for entry in entries] if everything else shorten(entries)
         quiet = len(silenced(audience))
         if wants_json():

@@ -6,9 +6,11 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import Opened
+from bot.features.claims.runs import arguments as runs
 from tests.cli.conftest import Ecos
 from tests.features.awareness.team import Team
 from tests.features.awareness.test_digest import stalled
+from tests.features.claims.runs.crew import PROFILE, RunHarness
 
 
 def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -39,3 +41,11 @@ def test_the_brief_is_as_of_the_end_of_the_log(ecos: Ecos, monkeypatch: pytest.M
     team.ask(line["silence"].removeprefix("/ecos "))
     log = nullcontext(Opened(team.history, team.state))
     assert "Silences in force: 1." in ecos("brief").err
+
+
+def test_since_keeps_a_paused_profile(ecos, monkeypatch):
+    harness = RunHarness()
+    harness.ask(runs.Set(PROFILE, paused=True))
+    log = nullcontext(Opened(harness.history, harness.state))
+    monkeypatch.setattr("bot.cli.plans.brief.opened", lambda _: log)
+    assert f"ecos run resume {PROFILE}" in ecos("brief", "--since").out
