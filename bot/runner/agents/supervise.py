@@ -57,8 +57,9 @@ class Ending:
 class Progress:
     """Kept up to date while an agent runs.
 
-    ``seconds`` since its start; ``alive``: those up to its last sign of life. ``dollars``: ``None`` until it reports a
-    cost. ``line``: its last output. It is stopped at ``most_seconds`` or ``most_dollars``, which the caller may change.
+    ``seconds`` since its start; ``alive``: those up to its last sign of life, or up to a stop by the caller.
+    ``dollars``: ``None`` until it reports a cost. ``line``: its last output. It is stopped at ``most_seconds`` or
+    ``most_dollars``, which the caller may change.
     """
 
     on_start: Callable[[], object] = lambda: None
@@ -253,6 +254,10 @@ class _Run:
                 spent = None if reported else progress.dollars
                 if progress.most_dollars is not None and spent and spent >= progress.most_dollars:
                     return "limit", f"was stopped after it had spent ${spent:.2f}"
+        except asyncio.CancelledError:
+            # It is stopped from outside, so its silence so far was allowed.
+            progress.alive = max(progress.alive, progress.seconds)
+            raise
         finally:
             await _finish(cancel(work))
 

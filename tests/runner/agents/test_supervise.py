@@ -91,6 +91,16 @@ async def test_silence_ends_an_agent_and_is_no_time_alive(tmp_path: Path) -> Non
     assert (ending.kind, progress.alive < 0.1 <= progress.seconds) == ("silent", True)
 
 
+async def test_a_stopped_agent_was_alive_until_the_stop(tmp_path: Path) -> None:
+    progress = Progress()
+    task = asyncio.create_task(run_agent(job_of(tmp_path, command=["sleep", "1h"]), "", progress))
+    await until(lambda: progress.seconds)
+    task.cancel()
+    await asyncio.wait([task])
+
+    assert progress.alive == progress.seconds
+
+
 @pytest.mark.long
 async def test_output_without_an_end_of_line_is_life_until_the_time_is_over(tmp_path: Path) -> None:
     job = job_of(tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s")
