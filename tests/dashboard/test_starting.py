@@ -10,7 +10,7 @@ from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Ending
 from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
-from tests.features.claims.runs.crew import RunHarness
+from tests.features.claims.runs.crew import RunHarness, start_polling
 from tests.features.claims.runs.test_faults import report_base
 from tests.features.claims.runs.test_requests import STRICT
 from tests.replica.harness import place
@@ -156,3 +156,12 @@ def test_split_says_that_no_line_lacks_an_issue(body):
     anna = Visitor(harness, "anna")
     press(anna, page, "split")
     assert "Nothing to propose" in anna.html(page)
+
+
+def test_an_issue_that_ecos_filed_with_a_personal_token_names_no_made_up_account():
+    harness = start_polling()
+    harness.rewrite("anna", harness.plan, "- [ ] Load tests")
+    harness.says("anna", harness.plan, "/ecos split")
+    harness.says("anna", harness.plan, "/ecos approve")
+    filed = f"WAZAA#{place(harness.issue).number + 1}"
+    assert "opened by ecos<" in Visitor(harness, "anna").html(path_of(filed))

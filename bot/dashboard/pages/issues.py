@@ -14,7 +14,10 @@ from bot.errors import Outage
 from bot.features.claims.runs.limits import is_base_failing
 from bot.features.claims.runs.service.issue_text import digest_text, is_vouched
 from bot.features.claims.runs.service.requesting import is_plan
+from bot.github.own.attribution import ANOTHER, SLUG
 from bot.github.own.seal import seal_in
+from bot.record.observed import STAND_IN
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import Stage, deciding_pull
 from bot.state.feature_tables.repairs import is_agents, issue_of, open_requests
@@ -78,10 +81,17 @@ def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> Data:
     seal = None if with_note else seal_in(body)
     return {
         "item": viewer.item(item),
-        "author": issue.author.login,
+        "author": _name_author(issue.author),
         "text": without_hidden(seal.removed() if seal else body).strip(),
         "version": digest_text(audience.words(issue.title) or "", body),
     }
+
+
+def _name_author(author: Actor) -> str | None:
+    """Name the author. With a personal token ecos has no account, and anybody can pose as another ecos."""
+    if author.id == ANOTHER["id"]:
+        return None
+    return SLUG if author.id == STAND_IN else author.login
 
 
 async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:
