@@ -1,4 +1,4 @@
-"""Who may run ``ecos up``, and what it keeps of a model."""
+"""Who may run ``ecos up``, what it keeps of a model, and what it announces."""
 
 import subprocess
 
@@ -6,11 +6,15 @@ import pytest
 
 from bot.cli.up import browser
 from bot.cli.up.model import read_model
+from bot.cli.up.needs import describe_news, find_read_repositories
 from bot.cli.up.place import choose_data_folder
 from bot.config.crews import model_secrets, read_crew_settings
 from bot.config.installation import default_data_folder
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
+from bot.lab.sandbox import acts
+from tests.features.awareness.test_needs import view
+from tests.features.claims.runs.crew import NUMBER, WAZAA, start_polling
 
 KEY = "the_key_itself"
 ENVIRONMENT = {"GATEWAY": KEY, "GH_TOKEN": "of-github", "ALIAS": "ghp_" + "0" * 36}
@@ -76,3 +80,18 @@ def test_no_file_of_a_checkout_says_what_the_browser_opens(tmp_path, monkeypatch
         subprocess.run(("git", *arguments), cwd=tmp_path, check=True)
     with pytest.raises(Misconfigured, match="git tracks"):
         browser.open_running(environment, in_browser=False)
+
+
+def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
+    harness = start_polling()
+    harness.deliver(harness.job())
+    harness.act(acts.MergePull("anna", WAZAA, NUMBER))
+    harness.die()
+
+    known, announced, end = set(), [], harness.now + 30_000
+    while harness.now < end and harness.step():
+        read = find_read_repositories(harness.replica)
+        known, lines = describe_news(view(harness), known, read)
+        announced += lines
+
+    assert {line.rpartition("/")[2] for line in announced} == {"30"}

@@ -8,7 +8,9 @@ from bot.app import Bot
 from bot.cli.output.formatting import one_line, unmarked, visible
 from bot.features.awareness.needs import describe, list_needs
 from bot.orchestrator.say.audience import Audience
+from bot.replica import Replica
 from bot.system.terminal import renamed
+from bot.vocabulary import RepoId
 
 LINES = 7
 """Of entries that appear together."""
@@ -25,24 +27,42 @@ class NeedsPrinter:
         self.fault: str | None = None
         self._bot = bot
         self._known: set[str] = set()
+        self._read: set[RepoId] = set()
 
     async def run(self) -> None:
         bot = self._bot
         while True:
             state, began, ports = bot.state, time.monotonic(), bot.calls.ports
             audience = Audience(state, ports.history.text, bot.settings.github_url, now=ports.now())
-            self._known, lines = await asyncio.to_thread(describe_news, audience, self._known)
+            self._read |= find_read_repositories(bot.replica)
+            self._known, lines = await asyncio.to_thread(
+                describe_news, audience, self._known, self._read
+            )
             self.fault = None
             for line in lines:
                 tell(f"Needs you: {line}")
             await asyncio.sleep(min(REST * (time.monotonic() - began), LONGEST_REST))
-            while bot.state is state and time.monotonic() < began + LONGEST_PAUSE:  # noqa: ASYNC110 nothing signals it
+            while bot.state is state and time.monotonic() < began + LONGEST_PAUSE:
+                if find_read_repositories(bot.replica) - self._read:
+                    break
                 await asyncio.sleep(SHORTEST_PAUSE)
 
 
-def describe_news(audience: Audience, known: Collection[str]) -> tuple[set[str], list[str]]:
-    """Return the keys of all entries, and lines for those that are not ``known``."""
-    entries = list_needs(audience)
+def find_read_repositories(replica: Replica) -> set[RepoId]:
+    """Find the repositories that were polled since the start, and whose changes are all in the state."""
+    polled = {repo for repo, at in replica.contact.polled().items() if at}
+    undecided = {cause.repo for cause in replica.state.waiting.values() if cause.parked is None}
+    return polled - undecided
+
+
+def describe_news(
+    audience: Audience, known: Collection[str], read: Collection[RepoId]
+) -> tuple[set[str], list[str]]:
+    """Return the keys of the entries, and lines for those that are not ``known``.
+
+    Only repositories that were ``read`` count: what waited in the others may have ended while ecos was off.
+    """
+    entries = [entry for entry in list_needs(audience) if not entry.item or entry.item.repo in read]
     new = [entry for entry in entries if entry.key not in known]
     lines = [one_line(unmarked(describe(entry, audience))) for entry in new[:LINES]]
     if new[LINES:]:
