@@ -1,4 +1,4 @@
-"""Keeps a browser's sign-in by key from the other servers on its machine.
+"""Keeps a browser's sign-in from the other servers on its machine.
 
 A browser sends a cookie to every port of its host, but only below the cookie's path. So the cookie's path is a secret
 prefix, and the browser gets all pages below that. Pages know nothing of it: it is removed from each request, and added
@@ -6,27 +6,40 @@ to the addresses in each response. The prefix alone signs nobody in.
 """
 
 import re
+import secrets
 
 from starlette.requests import Request
-from starlette.responses import Response
+from starlette.responses import RedirectResponse, Response
 from starlette.types import Scope
 
 from bot.config.dashboard import LOOPBACK
-from bot.dashboard.cookies import same
+from bot.dashboard.cookies import Cookies, same
+from bot.record.snapshots import Actor
 
 _OWN_ADDRESS = re.compile(r'(\s(?:href|action|formaction)=")(/(?!/|static/)[^"]*)')
 """It cannot match what people wrote, in which quotation marks are escaped."""
 _WITH_LINKS = ("text/html", "image/svg+xml")
 
 
-def needs_prefix(request: Request) -> bool:
-    """Tell whether a browser may have sent ``request`` to loopback.
+def begin_visit(
+    request: Request, cookies: Cookies, user: Actor, back: str, *, host: str | None
+) -> Response:
+    """Sign ``user`` in, and lead them to the path ``back``.
 
-    Scripts keep the plain routes. They are known by an ``Accept`` without HTML, and by the lack of a browser's headers.
+    A browser goes below the prefix if ``host``, its name for the dashboard, is loopback. Scripts keep the plain routes.
     """
-    accepted = request.headers.get("accept", "text/html")
-    is_script = "html" not in accepted and "sec-fetch-mode" not in request.headers
-    return request.url.hostname in LOOPBACK and not is_script
+    response = RedirectResponse(back, 303)
+    kind = "user"
+    if host in LOOPBACK and is_from_browser(request):
+        kind = "local"
+        add_prefix(response, cookies.prefix)
+    cookie = cookies.of_user(user, secrets.token_urlsafe(16), kind)
+    return cookies.set(response, kind, cookie)
+
+
+def is_from_browser(request: Request) -> bool:
+    """Tell whether a browser sent ``request``. ``Sec-Fetch-Mode`` is no sign of one: Node's ``fetch`` sends it too."""
+    return "html" in request.headers.get("accept", "") or "sec-fetch-site" in request.headers
 
 
 def remove_prefix(scope: Scope, prefix: str) -> bool:

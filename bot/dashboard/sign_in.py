@@ -19,6 +19,7 @@ from starlette.responses import RedirectResponse, Response
 from bot.config.dashboard import CALLBACK, LOOPBACK, DashboardSettings
 from bot.config.variables import GITHUB_API
 from bot.dashboard.cookies import Cookies, encoded, same
+from bot.dashboard.prefix import begin_visit
 from bot.errors import Outage, UserMistake
 from bot.record.snapshots import Actor
 from bot.vocabulary import UserId
@@ -49,7 +50,9 @@ class SignIn:
     _room: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(4))
 
     def begin(self, request: Request) -> Response:
-        state, back = secrets.token_urlsafe(), own_path(request.query_params.get("next", "/"))
+        state = secrets.token_urlsafe()
+        # Other local ports get the cookie that holds the way back, so that must not tell the prefix.
+        back = own_path(request.query_params.get("next", "/").removeprefix(self.cookies.prefix))
         url = self.settings.url
         elsewhere = url and request.url.hostname != urlsplit(url).hostname
         # The cookie must be set for the callback's host. Only once: a proxy may rewrite Host.
@@ -77,12 +80,17 @@ class SignIn:
                 user = await self._user(self._client(request) | proof)
         except (httpx.HTTPError, ValueError, LookupError, TypeError):
             raise Outage("GitHub does not say at present who you are") from None
-        response = cookies.set(RedirectResponse(back, 303), "sign-in", "")
-        return cookies.set(response, "user", cookies.of_user(user, secrets.token_urlsafe(16)))
+        host = urlsplit(self._callback(request)).hostname
+        response = begin_visit(request, cookies, user, back, host=host)
+        return cookies.set(response, "sign-in", "")
+
+    def _callback(self, request: Request) -> str:
+        """Return the address to which GitHub sends the browser back."""
+        base = self.settings.url or f"http://{request.headers['host']}"
+        return base + CALLBACK
 
     def _client(self, request: Request) -> dict[str, str]:
-        base = self.settings.url or f"http://{request.headers['host']}"
-        return {"client_id": self.settings.client_id, "redirect_uri": base + CALLBACK}
+        return {"client_id": self.settings.client_id, "redirect_uri": self._callback(request)}
 
     async def _user(self, form: dict[str, str]) -> Actor:
         github = self.provider

@@ -2,7 +2,6 @@
 
 import asyncio
 import re
-import secrets
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -35,7 +34,7 @@ from bot.dashboard.pages import (
     runs,
     search,
 )
-from bot.dashboard.prefix import add_prefix, needs_prefix, remove_prefix
+from bot.dashboard.prefix import add_prefix, begin_visit, remove_prefix
 from bot.dashboard.render import Frame, as_html, as_json, static, version_of
 from bot.dashboard.sign_in import Provider, SignIn, own_path
 from bot.dashboard.translation import message
@@ -166,12 +165,11 @@ class Dashboard:
             raise _SignedOut(_NEEDS_KEY)
         rest = urlencode([pair for pair in http.query_params.multi_items() if pair[0] != "key"])
         back = own_path(f"{quote(http.scope['path'])}?{rest}".removesuffix("?"))
-        response, kind = RedirectResponse(back, 303), "user"
-        if needs_prefix(http):
-            kind = "local"
-            add_prefix(response, self.cookies.prefix)
-        visit = self.cookies.of_user(KEY_HOLDER, secrets.token_urlsafe(16), kind)
-        return self.cookies.set(response, kind, visit)
+        response = begin_visit(http, self.cookies, KEY_HOLDER, back, host=http.url.hostname)
+        if http.url.port and not self.settings.url:  # A proxy may have rewritten the port.
+            # Python's cookie jars then send it to no other port (RFC 2965). Browsers and curl ignore this.
+            response.headers["set-cookie"] += f"; Port={http.url.port}"
+        return response
 
     def _signed_out(self) -> _SignedOut:
         return _SignedOut(_NEEDS_KEY if self.settings.key else _NEEDS_SIGN_IN)

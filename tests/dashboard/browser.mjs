@@ -28,12 +28,18 @@ async function press(page, text) {
   await Promise.all([page.waitForEvent("load"), page.keyboard.press("Enter")]);
 }
 
+// The page's `goto` puts a plain path below the secret one.
 async function signedIn(options) {
   const page = await open(options);
   await page.goto("/");
   await press(page, "Sign in");
   await press(page, operator);
-  return page;
+  const prefix = new URL(page.url()).pathname.slice(0, -1);
+  assert(prefix, "the sign-in led to no secret path");
+  assert.deepEqual(await page.context().cookies("http://127.0.0.1:3000/"), [], "other ports get a cookie");
+  const goto = page.goto.bind(page);
+  page.goto = (address) => goto(address.startsWith(prefix) ? address : prefix + address);
+  return { page, prefix };
 }
 
 async function onIssue(fields) {
@@ -85,9 +91,10 @@ async function checkKeyboard(page) {
 
 try {
   const steps = await import(`./browser/${name}.mjs`);
-  const [live, plain] = [await signedIn(), await signedIn({ javaScriptEnabled: false })];
+  const { page: live, prefix } = await signedIn();
+  const { page: plain } = await signedIn({ javaScriptEnabled: false });
   const master = `/masters${new URL(issue).pathname.replace("/issues", "")}`;
-  await steps.default({ live, plain, press, onIssue, check, checkKeyboard, master, rest });
+  await steps.default({ live, plain, prefix, press, onIssue, check, checkKeyboard, master, rest });
 } finally {
   await browser.close();
   faults.forEach((one) => console.error(one));

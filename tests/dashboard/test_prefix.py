@@ -47,18 +47,24 @@ def test_a_browser_works_below_the_prefix_and_gives_other_ports_no_cookie():
     assert browser.get(runs).status_code == 401
 
 
-@pytest.mark.long
 def test_only_a_script_gets_a_cookie_for_the_plain_routes():
     harness = RunHarness()
-    for headers, status in (
-        ({"accept": "*/*"}, 200),
-        ({"accept": "application/json"}, 200),
-        ({"accept": "*/*", "sec-fetch-mode": "cors"}, 401),
-        ({}, 401),
-    ):
+    urllib, curl, node = {}, {"accept": "*/*"}, {"accept": "*/*", "sec-fetch-mode": "cors"}
+    fetch_in_a_page = node | {"sec-fetch-site": "same-site"}
+    for headers, status in ((urllib, 200), (curl, 200), (node, 200), (fetch_in_a_page, 401)):
         client = visit(harness, **headers)
-        assert client.send("GET", "/index.json?key=printed", follow_redirects=True).is_success
+        assert client.send("GET", "/runs.json?key=printed", follow_redirects=True).is_success
         assert client.get("/runs.json").status_code == status
+        assert "cookie" not in client.client.build_request("GET", "http://127.0.0.1:3000/").headers
+
+
+def test_a_script_signs_in_by_key_through_a_proxy_that_rewrites_the_host():
+    settings = replace(SETTINGS, client_id="", open=Open.NO, key="printed")
+    harness = RunHarness()
+    script = Visitor(harness, None, Dashboard(settings, parts_of(harness), b"key"))
+    answer = script.send("GET", "/?key=printed", headers={"host": "127.0.0.1:8040"})
+    assert "Port" not in answer.headers["set-cookie"]
+    assert script.get("/runs.json").is_success
 
 
 @pytest.mark.long

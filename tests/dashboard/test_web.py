@@ -2,6 +2,7 @@
 
 import asyncio
 import re
+from base64 import urlsafe_b64decode
 from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
@@ -24,6 +25,7 @@ from tests.dashboard.visitor import SETTINGS, URL, Visitor, parts_of
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import place
 
+LOCAL = "http://localhost:8040"
 ERRORS = {"400": UserMistake("<b>"), "503": Outage("Vault"), "500": KeyError("Vault")}
 
 
@@ -38,7 +40,8 @@ class Site:
     def __init__(self) -> None:
         self.harness, self.posted = AgentHarness(), list[object]()
         world = self.harness.world
-        self.app = replace(world.store.app, callbacks=(f"{URL}/sign-in/callback",))
+        callbacks = f"{URL}/sign-in/callback", f"{LOCAL}/sign-in/callback"
+        self.app = replace(world.store.app, callbacks=callbacks)
         world.store = replace(world.store, app=self.app)
         self.github = httpx.ASGITransport(
             create_sandbox(world, None, None, lambda: self.harness.now)
@@ -88,6 +91,30 @@ def test_a_sign_in_begins_at_one_member_and_ends_at_another(site: Site) -> None:
     first.client.cookies = foreign.client.cookies = second.client.cookies
     assert "Vault" in first.html("/")
     assert foreign.get("/").status_code == 401
+
+
+@pytest.mark.parametrize("url", ["", LOCAL])
+def test_a_browser_gives_other_local_ports_no_sign_in(site: Site, url: str) -> None:
+    browser = site.visitor(url=url)
+    browser.client.base_url = LOCAL
+    browser.client.headers["accept"] = "text/html"
+    back = browser.get(str(site.authorize(browser))).headers["location"]
+    assert "cookie" not in browser.client.build_request("GET", "http://localhost:3000/").headers
+    assert back == f"{browser.dashboard.cookies.prefix}/?a=b"
+    assert "Vault" in browser.html(back)
+
+
+def test_the_cookie_that_begins_a_sign_in_does_not_tell_the_prefix(site: Site) -> None:
+    browser = site.visitor()
+    prefix = browser.dashboard.cookies.prefix
+    (cookie,) = browser.get(f"{prefix}/sign-in?next={prefix}/all").cookies.values()
+    assert urlsafe_b64decode(cookie.partition(".")[0] + "==").endswith(b'"/all"]')
+
+
+def test_a_proxy_that_rewrites_the_host_leads_to_no_prefix(site: Site) -> None:
+    browser, headers = site.visitor(), {"host": "127.0.0.1:8040", "accept": "text/html"}
+    back = browser.send("GET", str(site.authorize(browser)), headers=headers)
+    assert back.headers["location"] == "/?a=b"
 
 
 def test_a_sign_in_needs_its_own_state_code_and_secret(site: Site) -> None:

@@ -67,7 +67,7 @@ export default async function ({ live, plain, onIssue, check, checkKeyboard, mas
   await check(live);
   for (const kind of ["repository", "plan"]) {
     await live.goto("/map");
-    await live.locator(`main a[href^="/map?${kind}="]`).first().click();
+    await live.locator(`main a[href*="/map?${kind}="]`).first().click();
     await live.getByRole("link", { name: "Whole map" }).waitFor();
     await check(live);
   }

@@ -1,13 +1,13 @@
 // Each action, by keyboard and without JavaScript, while a second page follows live. A real runner does the work.
 import assert from "node:assert/strict";
 
-export default async function ({ live, plain, press, onIssue, check, checkKeyboard, rest: [working, asking] }) {
+export default async function ({ live, plain, prefix, press, onIssue, check, checkKeyboard, rest: [working, asking] }) {
   const shows = (text) => live.locator("main").getByText(text, { exact: true }).first().waitFor();
   const visit = (address) => Promise.all([live.goto(address), plain.goto(address)]);
   async function act(address, button, result) {
     await visit(address);
     await press(plain, button);
-    assert.equal(new URL(plain.url()).pathname, address);
+    assert.equal(new URL(plain.url()).pathname, prefix + address);
     await shows(result);
   }
 
@@ -36,9 +36,9 @@ export default async function ({ live, plain, press, onIssue, check, checkKeyboa
   for (const button of ["Reject", "Approve"]) {
     await live.goto("/");
     await onIssue({ do: "comment", body: "/ecos split" });
-    await visit(await live.locator('a[href^="/drafts/"]').first().getAttribute("href"));
+    await visit(await live.locator('a[href*="/drafts/"]').first().getAttribute("href"));
     if (button === "Approve") await check(live);
     await press(plain, button);
-    assert.equal(new URL(plain.url()).pathname, "/");
+    assert.equal(new URL(plain.url()).pathname, `${prefix}/`);
   }
 }
