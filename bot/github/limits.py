@@ -23,12 +23,16 @@ class Limits:
     ``write_gap``: the time between two writes of many. ``burst``: how many may go at once after a pause; GitHub allows
     80 writes of content a minute, and a burst and a minute of gaps are fewer. ``unexplained_wait``: the time after a
     limit without a date; it doubles each time. ``shared``: all installations have one allowance, a user's.
+    ``response_time``: the sum of the response times of a minute. GitHub allows 90 s; the rest is for calls that take
+    longer than expected. ``background_response_time``: the sum at which reads that nobody waits for stop.
     """
 
     minute: Duration = MINUTE
     hour: Duration = HOUR
     points_per_minute: int = 900
     content_per_hour: int = 500
+    response_time: Duration = Duration(85 * SECOND)
+    background_response_time: Duration = Duration(72 * SECOND)
     write_gap: Duration = SECOND
     burst: int = 10
     unexplained_wait: Duration = MINUTE
@@ -55,6 +59,11 @@ def is_limit(answer: Answer) -> bool:
         or "rate limit" in _message(answer)
         or "abuse" in _message(answer)
     )
+
+
+def is_secondary_limit(answer: Answer) -> bool:
+    """Whether GitHub says "too fast", although requests of the hour are left."""
+    return is_limit(answer) and _left(answer) != 0
 
 
 def named_wait(answer: Answer, now: Instant) -> Instant | None:

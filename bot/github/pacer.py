@@ -6,12 +6,20 @@ leader learns from the log when content was written. Of other calls it knows not
 """
 
 import re
-from collections import deque
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
-from bot.github.limits import Limits, is_limit, named_wait, nearly_used_up, primary
+from bot.github.limits import (
+    Limits,
+    is_limit,
+    is_secondary_limit,
+    named_wait,
+    nearly_used_up,
+    primary,
+)
 from bot.github.port import Answer, Call, Outcome
+from bot.github.spending.response_times import ResponseTimes
+from bot.github.spending.window import Window
 from bot.state.pending import is_recent
 from bot.vocabulary import Duration, InstallationId, Instant
 
@@ -20,6 +28,9 @@ WRITE_POINTS = 5
 MOST_DOUBLINGS = 6
 KEPT_SHARE = 5
 """One part in this many of each allowance is kept for calls that somebody waits for, and half of each burst."""
+SLOWEST_SPEED = 1 / 8
+RECOVERY_PER_HOUR = 2
+"""Each secondary limit halves the speed, which then grows by this much: from a half to full in 15 minutes."""
 
 _LONG_AGO = Instant(0)
 _CONTENT = re.compile(r"/(issues|pulls|comments|reviews)(/\d+)?$")
@@ -41,46 +52,18 @@ def points(call: Call) -> int:
 
 
 @dataclass(slots=True)
-class _Window:
-    """What was spent within the last ``length`` ms; an entry expires when it is exactly ``length`` old."""
-
-    length: Duration
-    most: int
-    spent: deque[tuple[Instant, int]] = field(default_factory=deque)
-    total: int = 0
-
-    def free_at(self, cost: int, now: Instant, kept: int = 0) -> Instant:
-        """When ``cost`` fits in, with ``kept`` left for others."""
-        over = self.total + cost + kept - self.most
-        for at, spent in self.spent:
-            if over <= 0:
-                break
-            over -= spent
-            now = Instant(max(now, at + self.length))
-        return now
-
-    def left(self, now: Instant) -> int:
-        return max(0, self.most - sum(cost for at, cost in self.spent if at + self.length > now))
-
-    def spend(self, cost: int, now: Instant) -> None:
-        while self.spent and self.spent[0][0] + self.length <= now:
-            self.total -= self.spent.popleft()[1]
-        self.spent.append((now, cost))
-        self.total += cost
-
-    def set_back(self, by: Duration) -> None:
-        self.spent = deque((Instant(at - by), cost) for at, cost in self.spent)
-
-
-@dataclass(slots=True)
 class _Account:
     """What is known of one installation's allowance. ``rested_at``: when a whole burst of writes is allowed again.
 
     ``background_from``: when background calls may go on, since little is left of the hour's requests.
+    ``slowed_to``: the share of the full speed after the last secondary limit; it grows from ``slowed_until`` on.
     """
 
-    points: _Window
-    content: _Window
+    points: Window
+    content: Window
+    response_times: ResponseTimes
+    slowed_to: float = 1.0
+    slowed_until: Instant = _LONG_AGO
     rested_at: Instant = _LONG_AGO
     blocked_until: Instant = _LONG_AGO
     background_from: Instant = _LONG_AGO
@@ -105,6 +88,7 @@ class Pacer:
 
     Writes go at once in a short burst, then one at a time, with a gap between them. Nobody waits for a ``background``
     call. It leaves a share of each allowance to others, so these do not wait behind a backlog.
+    After a secondary limit, background calls get less, and writes are further apart.
     ``now`` may go back by seconds, and calls wait until it has caught up; if it goes back by more, call
     :meth:`set_back`.
     """
@@ -115,30 +99,50 @@ class Pacer:
 
     def ready_at(self, call: Call, now: Instant, *, background: bool = False) -> Instant:
         """``now`` if ``call`` may be sent now; else the earliest time to ask again."""
-        account = self._account(call.installation)
-        spent = [(account.points, points(call))]
+        account, limits = self._account(call.installation), self._limits
+        speed = self._compute_speed(account, now)
+        share = speed * (KEPT_SHARE - 1) / KEPT_SHARE if background else 1
+        most_time = limits.response_time
+        if background and not call.writes:
+            most_time = Duration(round(limits.background_response_time * speed))
+        waits = [
+            account.blocked_until,
+            account.points.free_at(points(call), round(limits.points_per_minute * share), now),
+            account.response_times.find_room(most_time, now),
+        ]
+        if background:
+            waits.append(account.background_from)
         if creates_content(call):
-            spent.append((account.content, 1))
-        free = (
-            window.free_at(cost, now, window.most // KEPT_SHARE if background else 0)
-            for window, cost in spent
-        )
-        ready = max(
-            now, account.blocked_until, *free, account.background_from if background else now
-        )
+            kept = limits.content_per_hour // KEPT_SHARE if background else 0
+            waits.append(account.content.free_at(1, limits.content_per_hour - kept, now))
         if call.writes:
-            burst = self._limits.burst // 2 if background else self._limits.burst
-            ready = max(ready, Instant(account.rested_at - (burst - 1) * self._limits.write_gap))
-        return ready
+            burst = limits.burst // 2 if background else limits.burst
+            waits.append(Instant(account.rested_at - (burst - 1) * limits.write_gap))
+        return max(waits)
+
+    def count_affordable_reads(self, wanted: int, now: Instant) -> float:
+        """Return how many of ``wanted`` reads a minute a steady background task should make.
+
+        They take at most three quarters of the background's response time, in the installation that is worst off.
+        """
+        time = self._limits.background_response_time * 3 / 4
+        affordable = float(wanted)
+        for account in self._accounts.values():
+            fitting = min(wanted, time / max(1, account.response_times.mean))
+            affordable = min(affordable, fitting * self._compute_speed(account, now))
+        return affordable
 
     def set_back(self, by: Duration) -> None:
         """Adjust to a clock that was set back by so much: counts stay as old, and waits as long, as they are."""
+        for response_times in {account.response_times for account in self._accounts.values()}:
+            response_times.set_back(by)
         for account in self._accounts.values():
             for window in (account.points, account.content):
                 window.set_back(by)
             account.rested_at = Instant(account.rested_at - by)
             account.blocked_until = Instant(account.blocked_until - by)
             account.background_from = Instant(account.background_from - by)
+            account.slowed_until = Instant(account.slowed_until - by)
             account.latest = Instant(account.latest - by)
 
     def admit(self, call: Call, now: Instant) -> None:
@@ -147,17 +151,19 @@ class Pacer:
         # A wall clock that is set back must not reorder the windows.
         account.latest = at = Instant(max(now, account.latest))
         account.points.spend(points(call), at)
+        account.response_times.begin(call, at)
         if creates_content(call):
             account.content.spend(1, at)
         if call.writes:
-            account.rested_at = Instant(max(account.rested_at, at) + self._limits.write_gap)
+            gap = round(self._limits.write_gap / self._compute_speed(account, at))
+            account.rested_at = Instant(max(account.rested_at, at) + gap)
 
     def recall(self, written: Mapping[InstallationId, Iterable[Instant]], now: Instant) -> None:
         """Count the content that was ``written`` before, by any replica, instead of what is counted."""
         limits, times = self._limits, list[tuple[Instant, InstallationId]]()
         for installation, dates in written.items():
             account = self._account(installation)
-            account.content = _Window(limits.hour, limits.content_per_hour)
+            account.content = Window(limits.hour)
             account.rested_at = _LONG_AGO
             times += (
                 (min(at, now), installation) for at in dates if is_recent(at, now, limits.hour)
@@ -169,14 +175,17 @@ class Pacer:
 
     def note(self, call: Call, outcome: Outcome, now: Instant) -> None:
         """Learn from GitHub's answer: a limit, or an allowance that is used up, blocks the installation."""
+        account = self._account(call.installation)
+        account.response_times.end(call, outcome, now)
         if not isinstance(outcome, Answer):
             return
-        account = self._account(call.installation)
         until = named_wait(outcome, now)
         if is_limit(outcome):
             doublings = min(account.strikes, MOST_DOUBLINGS)
             account.strikes += 1
             until = until or Instant(now + self._limits.unexplained_wait * 2**doublings)
+            if is_secondary_limit(outcome):
+                self._slow_down(account, until, now)
         elif outcome.status < 400:
             account.strikes = 0
         if until is not None:
@@ -189,12 +198,26 @@ class Pacer:
 
     def allowances(self, now: Instant) -> Iterator[Allowance]:
         """Requests as in GitHub's last answer, until its reset; points and content as counted here."""
+        most_points, most_content = self._limits.points_per_minute, self._limits.content_per_hour
         for home in sorted(filter(None, self._accounts)):
-            one = self._accounts[home]
-            if one.requests is not None and one.requests[2] > now:
-                yield Allowance(home, "requests per hour", *one.requests)
-            yield Allowance(home, "points per minute", one.points.left(now), one.points.most)
-            yield Allowance(home, "content per hour", one.content.left(now), one.content.most)
+            account = self._accounts[home]
+            if account.requests is not None and account.requests[2] > now:
+                yield Allowance(home, "requests per hour", *account.requests)
+            points_left = account.points.left(most_points, now)
+            yield Allowance(home, "points per minute", points_left, most_points)
+            content_left = account.content.left(most_content, now)
+            yield Allowance(home, "content per hour", content_left, most_content)
+
+    def _slow_down(self, account: _Account, until: Instant, now: Instant) -> None:
+        """Halve the speed, but only once for the calls that were under way together."""
+        if now >= account.slowed_until:
+            account.slowed_to = max(SLOWEST_SPEED, self._compute_speed(account, now) / 2)
+        account.slowed_until = max(account.slowed_until, until)
+
+    def _compute_speed(self, account: _Account, now: Instant) -> float:
+        """Return the share of the full speed at which the installation goes on."""
+        hours = max(0, now - account.slowed_until) / self._limits.hour
+        return min(1.0, account.slowed_to + hours * RECOVERY_PER_HOUR)
 
     def _account(self, installation: InstallationId | None) -> _Account:
         if self._limits.shared and installation is not None:
@@ -202,8 +225,9 @@ class Pacer:
         account = self._accounts.get(installation)
         if account is None:
             limits = self._limits
-            account = self._accounts[installation] = _Account(
-                points=_Window(limits.minute, limits.points_per_minute),
-                content=_Window(limits.hour, limits.content_per_hour),
-            )
+            response_times = ResponseTimes(limits.minute)
+            if limits.shared and self._accounts:  # also with the calls that name no installation
+                response_times = next(iter(self._accounts.values())).response_times
+            account = _Account(Window(limits.minute), Window(limits.hour), response_times)
+            self._accounts[installation] = account
         return account

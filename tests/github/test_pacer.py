@@ -49,11 +49,17 @@ def test_relations_between_issues_are_content_also_when_they_go() -> None:
     assert [creates_content(call) for call in calls] == [True, True, True, True, False]
 
 
+def send(pacer: Pacer, call: Call, now: Instant) -> None:
+    """Count a call that is answered at once."""
+    pacer.admit(call, now)
+    pacer.note(call, Answer(200), now)
+
+
 def burst(pacer: Pacer, call: Call, now: Instant, *, background: bool = False) -> int:
     """How many go at once."""
     sent = 0
     while pacer.ready_at(call, now, background=background) == now:
-        pacer.admit(call, now)
+        send(pacer, call, now)
         sent += 1
     return sent
 
@@ -99,7 +105,7 @@ def test_a_schedule_that_obeys_never_exceeds_a_limit(plan: list[tuple[Call, int]
         assert pacer.ready_at(call, ready) == ready
         assert ready == now or pacer.ready_at(call, Instant(ready - 1)) == ready
         now = ready
-        pacer.admit(call, now)
+        send(pacer, call, now)
         sent.append((now, call))
     for start, _ in sent:
         minute = [call for when, call in sent if start <= when < start + SMALL.minute]
@@ -119,7 +125,7 @@ def test_the_limits_are_githubs() -> None:
     pacer, now = Pacer(), T
     while now < at(3_600_000):
         now = pacer.ready_at(EDIT, now)
-        pacer.admit(EDIT, now)
+        send(pacer, EDIT, now)
         sent.append(now)
     assert sent.index(at(3_600_000)) == 500
     assert max(len([one for one in sent if at <= one < at + 60_000]) for at in sent[:100]) <= 80
@@ -132,7 +138,7 @@ def test_a_background_call_leaves_a_fifth_of_each_allowance_to_others() -> None:
     assert burst(pacer, READ, T) == 180
     pacer, now, sent = Pacer(), T, 0
     while (now := pacer.ready_at(EDIT, now, background=True)) < at(3_600_000):
-        pacer.admit(EDIT, now)
+        send(pacer, EDIT, now)
         sent += 1
     assert sent == 400
     assert pacer.ready_at(EDIT, at(3_599_000)) == at(3_599_000)

@@ -10,8 +10,9 @@ from urllib.parse import urlsplit
 
 from bot.config.user_token import SIGN_IN
 from bot.errors import BrokenInvariant, Outage
-from bot.github.limits import MINUTE, is_limit, named_wait
-from bot.github.port import Answer, Call, GitHub
+from bot.github.limits import MINUTE, Limits, is_limit, named_wait
+from bot.github.port import Answer, Call, GitHub, Outcome
+from bot.github.spending.response_times import LONGEST_RESPONSE, ResponseTimes
 from bot.orchestrator.say.log_text import when
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant
@@ -44,6 +45,8 @@ class ReadOnly:
         self._client = client
         self._host = urlsplit(api).netloc
         self._room = asyncio.Semaphore(AT_ONCE)
+        self._response_times = ResponseTimes(MINUTE)
+        self._most_time: int = Limits().background_response_time
         self.resume = Instant(0)
         self.date: str | None = None
         self._failure: Interrupted | None = None
@@ -66,11 +69,7 @@ class ReadOnly:
 
     async def _answered(self, call: Call) -> Answer:
         for pause in (*PAUSES, None):
-            await asyncio.sleep(max(0, self.resume - wall_clock()) / 1000)
-            if self._failure is not None:
-                raise self._failure
-            self.requests += 1
-            outcome = await self._client.send(call)
+            outcome = await self._send_paced(call)
             if isinstance(outcome, Answer) and is_limit(outcome):
                 self._limited(outcome, last=pause is None)
             elif isinstance(outcome, Answer) and outcome.status < 500:
@@ -83,6 +82,22 @@ class ReadOnly:
             f"No answer from {self._host} ({outcome.reason}): check the network, a proxy, and ECOS_GITHUB_API_URL"
         )
 
+    async def _send_paced(self, call: Call) -> Outcome:
+        """Send ``call`` once, when no rate limit and no sum of response times is in the way."""
+        while self._failure is None:
+            now = wall_clock()
+            ready = max(self.resume, self._response_times.find_room(self._most_time, now))
+            if ready <= now:
+                break
+            await asyncio.sleep((ready - now) / 1000)
+        if self._failure is not None:
+            raise self._failure
+        self.requests += 1
+        self._response_times.begin(call, wall_clock())
+        outcome = await self._client.send(call)
+        self._response_times.end(call, outcome, wall_clock())
+        return outcome
+
     def _limited(self, answer: Answer, *, last: bool) -> None:
         now = wall_clock()
         until = named_wait(answer, now) or Instant(now + MINUTE)
@@ -94,6 +109,8 @@ class ReadOnly:
             raise RateLimited(
                 f"GitHub's rate limit without a token is used up: {SIGN_IN}, or {again}"
             )
+        if now >= self.resume:  # once for the requests that were under way together
+            self._most_time = max(LONGEST_RESPONSE, self._most_time // 2)
         self.resume = max(self.resume, until)
 
     def _accepted(self, answer: Answer) -> Answer:

@@ -45,7 +45,9 @@ from bot.vocabulary import Duration, InstallationId
 
 LIMITS = Limits(outage=Duration(2_000))
 """An event for which GitHub's answer cannot be read is parked soon: somebody waits."""
-UNPACED = Allowance(points_per_minute=10**9)
+UNPACED = Allowance(
+    points_per_minute=10**9, response_time=Duration(10**9), background_response_time=Duration(10**9)
+)
 SNAPSHOT = 200
 """Entries after which the state is saved at the end."""
 

@@ -4,6 +4,7 @@ Each has its own place in an interval, so that the requests are spread evenly.
 """
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from bot.frozen import dataclass
 from bot.github.limits import MINUTE
@@ -14,6 +15,8 @@ OTHER_LISTS = 4
 """The most lists of a repository beside that of its issues."""
 QUIET_SHARE = 0.7
 """The most that quiet repositories take of all requests. With more repositories, each is asked more rarely."""
+SLOWER = 0.8
+"""The requests of a minute are reduced in steps of this factor, since each change moves all turns."""
 GOLDEN_RATIO = (1 + 5**0.5) / 2
 
 
@@ -53,6 +56,14 @@ def plan(
         repo: Turns(*(fast if repo in active else slow), place, len(changed))
         for place, repo in enumerate(sorted(changed))
     }
+
+
+def slow_down(pace: Polling, affordable: float) -> Polling:
+    """Return ``pace`` with no more requests a minute than are ``affordable``, but at least one."""
+    per_minute = pace.per_minute
+    while per_minute > max(1, affordable):
+        per_minute = int(per_minute * SLOWER)
+    return replace(pace, per_minute=per_minute)
 
 
 def _next(after: Instant, interval: Duration, phase: float) -> Instant:

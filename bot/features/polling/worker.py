@@ -231,7 +231,9 @@ class Poller(FeatureWorker):
 
     def _plan(self, *, wake: bool = False) -> None:
         polled = {repo: s.poll.changed for repo, s in self._served.items() if self._is_polled(repo)}
-        planned = schedule.plan(polled, self._pace, self._context.now, saving=self._is_saving())
+        affordable = self._context.count_affordable_reads(self._pace.per_minute)
+        pace = schedule.slow_down(self._pace, affordable)
+        planned = schedule.plan(polled, pace, self._context.now, saving=self._is_saving())
         for repo, turns in planned.items():
             served = self._served[repo]
             if wake:

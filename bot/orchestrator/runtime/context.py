@@ -313,6 +313,10 @@ class Context:
         await self.outgoing.admitted(call, background)
         return await self.send_now(call)
 
+    def count_affordable_reads(self, wanted: int) -> float:
+        """Return how many of ``wanted`` reads a minute GitHub's limits allow a steady background task now."""
+        return self._pacer.count_affordable_reads(wanted, self.now)
+
     async def send_now(self, call: Call) -> Outcome:
         """Send ``call``, which the pacer has allowed; a write only if this replica still leads."""
         if self.stopping:

@@ -7,7 +7,7 @@ from functools import cache
 import pytest
 import yaml
 
-from bot.features.polling.schedule import OTHER_LISTS, plan
+from bot.features.polling.schedule import OTHER_LISTS, plan, slow_down
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
@@ -15,6 +15,7 @@ from bot.orchestrator.runtime.limits import Polling
 from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import policy, seeded_store
+from tests.replica.virtual import Life
 
 REPOSITORIES = 200
 NOW = Instant(100 * DAY)
@@ -143,10 +144,42 @@ def test_the_state_is_right_soon_after_a_night_with_500_changes(user: str | None
         return ended and harness.links() == links
 
     while not is_right():
-        assert harness.wait(1_000).now <= woke + 2 * MINUTE
+        assert harness.wait(1_000).now <= woke + 10 * MINUTE
     requests = harness.requests(woke)
     print(f"\nright after {(harness.now - woke) / 1000} s and {len(requests)} requests")
     requests = harness.wait(10 * MINUTE).requests(woke)
     assert not [request for request in requests if request.status in (403, 429)]
     assert _most([request.at for request in requests], MINUTE) <= 900
     assert "200" in harness.world.store.comments_on(harness.id("r0#1"))[-1].body
+
+
+def _answer_after(monkeypatch, milliseconds):
+    monkeypatch.setattr(Life, "_takes", lambda *_: milliseconds // 2)
+
+
+@pytest.mark.long
+@WAYS
+@pytest.mark.parametrize(("takes", "reply_seconds"), [(400, 20), (3_000, 1_800)])
+def test_slow_answers_stay_under_90_seconds_a_minute(user, takes, reply_seconds, monkeypatch):
+    """With 3 s for an answer, no repository can be active."""
+    harness = _started(user)
+    _answer_after(monkeypatch, takes)
+    began = harness.now
+    harness.say("gerivdb", "r7#2", "This makes the repository active")
+    harness.wait(8 * MINUTE)
+    assert _answered_after(harness, "r7#2") <= reply_seconds
+    harness.sleep(8 * HOUR)
+    harness.say("gerivdb", "r199#2", "Part of r0#1")
+    harness.wait(takes * 1_200)
+    assert ("r199#2", "part-of", "r0#1") in harness.links()
+    assert "r199" in harness.world.store.comments_on(harness.id("r0#1"))[-1].body
+    times = sorted(request.at for request in harness.requests(began))
+    assert _most(times, MINUTE) * takes < 90_000
+
+
+@pytest.mark.parametrize("affordable", [0.5, 20, 135, 258])
+def test_the_plan_stays_within_the_affordable_requests(affordable):
+    changed = {RepoId(number): NOW for number in range(REPOSITORIES)}
+    turns = plan(changed, slow_down(Polling(), affordable), NOW)
+    rate = sum(MINUTE / t.items + OTHER_LISTS * MINUTE / t.others for t in turns.values())
+    assert affordable / 2 <= rate <= max(1, affordable)
