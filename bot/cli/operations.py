@@ -13,6 +13,7 @@ from bot.api.operation import Operation, Params, Result
 from bot.cli.client.remote import as_operator
 from bot.cli.output.formatting import show_json, wants_json
 from bot.cli.terminal import json_option, pass_settings
+from bot.config.plain_text import decode_leniently
 from bot.errors import Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
 
@@ -62,11 +63,7 @@ def _type(kind: type, option: Option, notes: list[Any]) -> Any:
 
 def read_text(value: str) -> str:
     """``value``, or standard input for ``-``."""
-    text = (
-        sys.stdin.buffer.read(4 * READ + 1).decode("utf-8-sig", "replace")
-        if value == "-"
-        else value
-    )
+    text = decode_leniently(sys.stdin.buffer.read(4 * READ + 4)) if value == "-" else value
     if len(text) > READ:
         raise UserMistake(
             f"nothing was done: this text has over {READ:,} characters; send a summary"

@@ -1,5 +1,6 @@
 """Reads a YAML document; an error names the file and the line. Knows nothing of policies and stories."""
 
+import errno
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
@@ -12,6 +13,8 @@ from yaml.reader import ReaderError
 from bot.config.plain_text import NotText, decoded, unquoted
 from bot.config.values import quoted, repeated
 from bot.errors import Misconfigured
+from bot.system import backslashes
+from bot.system.small_files import read_bytes
 
 _NO_BREAK = re.compile(r"^[ -]*\u00a0|[:\-]\u00a0")
 """A no-break space where YAML needs a plain one."""
@@ -23,6 +26,7 @@ _LOST_IN_ROW = re.compile(
     r"(?:^|(?<=[\s,[\]{}]))(#(?:[1-9][0-9]*\b|[\w-]++(?=.*[\]}])))"
 )
 """A number in a comment between brackets, or a name in one that hides the closing bracket."""
+_DOUBLE_QUOTED = re.compile(r'"((?:[^"\\]|\\.)*+)', re.DOTALL)
 A_COMMENT = "in YAML # begins a comment here, so {} is not read: quote the whole name or text"
 
 
@@ -110,12 +114,29 @@ class Mistakes(Misconfigured):
 class _Loader(yaml.SafeLoader):
     """The loader of all YAML that people write. Only null is no text. ``whole``: aliases are refused."""
 
-    def __init__(self, text: str, *, whole: bool) -> None:
+    def __init__(self, text: str, *, whole: bool, is_prose: bool) -> None:
         super().__init__(text)
+        self._text = text
+        self._is_prose = is_prose
         self._whole = whole
         self._repeated = 0
         self._lengths: dict[str, int] = {}
         """Of each part that has an anchor, with the aliases in it written out."""
+
+    def scan_flow_scalar(self, style: str) -> Any:
+        """Refuses a path of Windows in double quotes, which YAML would garble or fail to read."""
+        if style != '"':
+            return super().scan_flow_scalar(style)
+        line = self.line + 1
+        written = _DOUBLE_QUOTED.match(self._text, self.index)
+        if written and backslashes.has_windows_path(written[1], is_prose=self._is_prose):
+            raise _at(line, backslashes.ADVICE)
+        try:
+            return super().scan_flow_scalar(style)
+        except yaml.MarkedYAMLError as error:
+            if "escape" in str(error.problem):
+                raise _at(self.line + 1, backslashes.ADVICE) from None
+            raise
 
     def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
         event, before = self.peek_event(), self._repeated  # type: ignore[no-untyped-call]
@@ -262,10 +283,12 @@ class Entry:
 def contents(path: Path) -> bytes:
     """What the file at ``path`` contains. Raises Misconfigured."""
     try:
-        return path.read_bytes()
+        return read_bytes(path)
     except OSError as error:
+        is_large = error.errno == errno.EFBIG
+        remedy = "shorten it, or name another" if is_large else "name a file that the bot may read"
         raise Misconfigured(
-            f"cannot read {repeated(str(path), path=True)} ({error.strerror}): name a file that the bot may read"
+            f"cannot read {repeated(str(path), path=True)} ({error.strerror}): {remedy}"
         ) from None
 
 
@@ -278,13 +301,14 @@ def read_document(path: Path) -> Entry:
     return parse_document(text, str(path))
 
 
-def parse_document(text: str, source: str, *, whole: bool = False) -> Entry:
+def parse_document(text: str, source: str, *, whole: bool = False, is_prose: bool = False) -> Entry:
     """The contents of ``text``; ``source`` names its file. Raises Mistake.
 
     ``whole``: references within the file are refused, since it comes from people who may not be trusted.
+    ``is_prose``: its values are texts with escaped line breaks, rather than names and commands.
     """
     try:
-        loader = _Loader(text, whole=whole)
+        loader = _Loader(text, whole=whole, is_prose=is_prose)
         node = _composed(loader)
         return Entry(loader.construct_document(node) if node else None, source, node=node)
     except Mistake as error:

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from bot.config.folder import settings_in
+from bot.config.plain_text import read_text
 from bot.config.variables import DATA_DIR
 from bot.errors import Misconfigured
 from bot.system.files import replace_file
@@ -51,7 +52,7 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
         record = _locate_record(environment)
         if not (_is_protected(record.parent) and _is_protected(record)):
             return None
-        folder = Path(record.read_text("utf-8-sig").strip())
+        folder = Path(read_text(record).strip())
         is_usable = folder.is_absolute() and is_own(folder) and settings_in(folder).is_file()
     except (OSError, ValueError):
         return None

@@ -1,5 +1,6 @@
 """The settings file in the data folder: lines ``NAME=value``, which ecos reads as a shell does."""
 
+import errno
 import re
 import shlex
 from collections.abc import Iterator, Mapping
@@ -80,6 +81,8 @@ def _rows(folder: Path) -> list[str]:
     except NotText as error:
         raise Misconfigured(f"{path}: {error}") from None
     except OSError as error:
+        if error.errno == errno.EFBIG:
+            raise Misconfigured(f"{path}: {error.strerror}: remove what is no setting") from None
         raise Misconfigured(
             f"{path} cannot be read ({error.strerror}): run ecos as the user to whom the file belongs, "
             f"or give the folder to ecos's user with `{how_to_give(folder)}`"

@@ -43,8 +43,10 @@ def key_file(name: str, path: str, meant: str) -> str:
     """
     try:
         return read_text(Path(path))
-    except NotText:
-        reason = "it is no plain text"
+    except NotText as error:
+        raise Misconfigured(
+            f"{name}: cannot read {path}, which should be {meant}: {error}"
+        ) from None
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or "it is no path"
     if is_path(path):

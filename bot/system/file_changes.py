@@ -4,6 +4,8 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Iterable
 from pathlib import Path
 
+from bot.system.small_files import read_bytes
+
 INTERVAL = 1.0
 """Seconds between two looks."""
 
@@ -26,6 +28,6 @@ async def follow_changes(list_files: Callable[[], Iterable[Path]]) -> AsyncItera
 def _read(path: Path) -> bytes | None:
     """Return ``None`` for what cannot be read, and for a pipe, which could block."""
     try:
-        return path.read_bytes() if path.is_file() else None
+        return read_bytes(path) if path.is_file() else None
     except OSError:
         return None

@@ -19,7 +19,7 @@ from bot.cli.client.ledger import Opened, app_of, opened_or_empty
 from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.given import webhook_secrets
-from bot.config.plain_text import NotText, decoded
+from bot.config.plain_text import NotText, decoded, read_text
 from bot.config.policy import policy_hash
 from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
@@ -39,6 +39,9 @@ from bot.vocabulary import DeliveryId
 from bot.webhooks.translate import Ignored, Malformed, Texts, Translated, translate
 
 Environment = Mapping[str, str]
+
+MOST_PAYLOAD_BYTES = 25 * 2**20
+"""GitHub sends no larger webhook."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +79,9 @@ def receive_command(environment: Environment, /, **given: Any) -> int:
 def _payload(path: str) -> bytes:
     """In UTF-8, as GitHub sends it, whatever the file was saved in."""
     try:
-        return decoded(sys.stdin.buffer.read() if path == "-" else Path(path).read_bytes()).encode()
+        if path == "-":
+            return decoded(sys.stdin.buffer.read()).encode()
+        return read_text(Path(path), MOST_PAYLOAD_BYTES).encode()
     except NotText as error:
         raise UserMistake(f"--payload: {path}: {error}") from None
     except OSError as error:

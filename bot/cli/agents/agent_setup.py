@@ -21,6 +21,7 @@ from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.files import replace_file
+from bot.system.small_files import read_bytes
 
 START, END = "<!-- ecos:start -->", "<!-- ecos:end -->"
 SECTION = f"""{START}
@@ -162,9 +163,11 @@ def _apply(edit: Edit) -> bool:
     path = edit.path.resolve()
     if not path.is_relative_to(Path.cwd().resolve()):  # a cloned repository may link to any file
         raise ValueError("it is a link that leads out of this folder")
-    old = path.read_bytes().decode(errors="surrogateescape") if path.exists() else ""
+    old = read_bytes(path).decode(errors="surrogateescape") if path.exists() else ""
     if "\0" in old:
-        raise ValueError("it is not in UTF-8")
+        raise ValueError(
+            "it is not in UTF-8, but perhaps in the UTF-16 of PowerShell 5: save it as UTF-8"
+        )
     new = _BOM * old.startswith(_BOM) + edit.change(old.removeprefix(_BOM))
     if new == old:
         return False

@@ -39,6 +39,7 @@ from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
 from bot.system.clock import wall_clock
+from bot.system.small_files import MOST_BYTES, read_bytes
 
 _Files = Mapping[Path, GroupFile | PbftFile]
 _UNUSED = dict.fromkeys(
@@ -139,12 +140,19 @@ def _files_in(folder: Path) -> _Files:
             path: read_member_file(path)
             for path in sorted(folder.glob("*.yml"))
             if path.stem != AUTHORITY
-            if re.search(rb"(?m)^(founder|listen|certificate):", path.read_bytes())
+            if _is_member_file(path)
         }
     except OSError as error:
         raise Misconfigured(
             f"{error.filename} cannot be read ({error.strerror}): run this as ecos's user"
         ) from None
+
+
+def _is_member_file(path: Path) -> bool:
+    if path.stat().st_size > MOST_BYTES:
+        return False
+    without_utf16 = read_bytes(path).replace(b"\0", b"").lstrip(b"\xff\xfe\xef\xbb\xbf")
+    return bool(re.search(rb"(?m)^(founder|listen|certificate):", without_utf16))
 
 
 def _named_files(folder: Path, roster: Roster | None) -> _Files:

@@ -12,6 +12,7 @@ from urllib.parse import quote, urlsplit
 import yaml
 
 from bot.config.folder import key_in, private_files, settings_in
+from bot.config.plain_text import read_text
 from bot.config.research import stand_ins_at
 from bot.config.saved import saved_text
 from bot.errors import Misconfigured
@@ -41,7 +42,7 @@ def kept(path: Path, make: Callable[[], str]) -> str:
     """The text of a private file, which is written if it is not there."""
     with _usable(path):
         make_private(path)
-        text = path.read_text("utf-8").strip()
+        text = read_text(path).strip()
         if not text:
             text = make()
             write_private(path, text)

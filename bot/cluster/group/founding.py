@@ -15,6 +15,7 @@ from bot.cluster.group.roster import KEY
 from bot.cluster.group.versions import own_version
 from bot.cluster.mesh.certificates import Authority, Credentials
 from bot.config.group import AUTHORITY, EtcdAddress, read_group_file
+from bot.config.plain_text import read_text
 from bot.frozen import replace as changed
 from bot.log.history import Change, History, Slot
 from bot.log.port import TERM_STARTED
@@ -54,7 +55,7 @@ class GroupFolder:
         certificate = self.certificate(seat.name)
         write_private(certificate, Authority.read(self.certificate(AUTHORITY)).issue(seat.name))
         own = yaml.safe_dump({"certificate": certificate.name, "listen": seat.address})
-        write_private(self.file(seat.name), own + self.file(AUTHORITY).read_text("utf-8-sig"))
+        write_private(self.file(seat.name), own + read_text(self.file(AUTHORITY)))
         return changed(seat, serial=Credentials.read(certificate).serial)
 
     def discard(self, *names: str) -> None:

@@ -9,7 +9,9 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from bot.config.plain_text import read_text
 from bot.errors import Misconfigured
+from bot.system.small_files import read_bytes
 
 _PEM = serialization.Encoding.PEM
 _VALID = datetime(1970, 1, 1, tzinfo=UTC), datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC)
@@ -30,8 +32,9 @@ class Authority:
     @classmethod
     def read(cls, path: Path) -> "Authority":
         try:
-            key = serialization.load_pem_private_key(path.read_bytes(), None)
-            (certificate,) = x509.load_pem_x509_certificates(path.read_bytes())
+            pem = read_text(path).encode()
+            key = serialization.load_pem_private_key(pem, None)
+            (certificate,) = x509.load_pem_x509_certificates(pem)
             if not isinstance(key, ec.EllipticCurvePrivateKey):
                 raise TypeError
         except (OSError, ValueError, TypeError) as error:
@@ -63,7 +66,7 @@ class Credentials:
         client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         client.check_hostname = False  # members are known by name, at any address
         try:
-            own, authority = x509.load_pem_x509_certificates(path.read_bytes())
+            own, authority = x509.load_pem_x509_certificates(read_bytes(path))
             for context in (server, client):
                 context.minimum_version = ssl.TLSVersion.TLSv1_3
                 context.verify_mode = ssl.CERT_REQUIRED
@@ -106,7 +109,9 @@ def _pem(key: ec.EllipticCurvePrivateKey, *certificates: x509.Certificate) -> st
 
 def _unreadable(path: Path, error: Exception) -> Misconfigured:
     plain = isinstance(error, OSError) and not isinstance(error, ssl.SSLError)
-    why = getattr(error, "strerror", "") if plain else "it is not as ecos wrote it"
+    why = (
+        getattr(error, "strerror", "") if plain else "it is not as ecos wrote it, perhaps in UTF-16"
+    )
     return Misconfigured(
         f"{path} cannot be read ({why}): copy it from the folder of `ecos group init`"
     )

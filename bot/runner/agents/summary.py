@@ -4,6 +4,7 @@ import codecs
 from contextlib import suppress
 from pathlib import Path
 
+from bot.config.plain_text import decode_leniently
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import make_private_folder
 
@@ -51,6 +52,8 @@ def _decode_text(data: bytes) -> str:
     """Decode UTF-8, or what Windows PowerShell writes: UTF-16 and the Western code page."""
     if data.startswith(codecs.BOM_UTF16_LE):
         return data.decode("utf-16", "replace")
+    if b"\0" in data:
+        return decode_leniently(data)
     try:
         decoder = codecs.getincrementaldecoder("utf-8-sig")()
         return decoder.decode(data, final=len(data) < _MOST_BYTES)

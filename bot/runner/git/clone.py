@@ -11,6 +11,7 @@ import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
+from bot.config.plain_text import decode_leniently
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git, GitFailed, names, shown
 from bot.runner.git.record import Record
@@ -207,7 +208,7 @@ class Clone:
             return ""
         path = min(paths, key=lambda path: (path.startswith("docs/"), path))
         text = await self.git("cat-file", "blob", f"{commit}:{path}")
-        return text.encode(errors="surrogateescape").decode("utf-8-sig", "replace")
+        return decode_leniently(text.encode(errors="surrogateescape"))
 
     async def rehearse_push(self, remote: Remote) -> None:
         """Raise GitFailed if the token may not push. Nothing is sent: GitHub refuses before it lists its branches."""

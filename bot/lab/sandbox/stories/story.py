@@ -172,19 +172,20 @@ LAST = " last"
 """After the name of an item: the newest comment of the App on it."""
 NATIVE = ("sub-issue", "blocked-by")
 """GitHub's own relations: the first end is a sub-issue of, or blocked by, the second."""
+MOST_BYTES = 25_000_000
 
 
 def load_story(path: Path) -> Story:
     """Reads and checks a file. Raises OSError, and Misconfigured naming file and line."""
     try:
-        return parse_story(read_text(path), path.name)
+        return parse_story(read_text(path, MOST_BYTES), path.name)
     except NotText as error:
         raise Misconfigured(f"{path.name}: {error}") from None
 
 
 def parse_story(text: str, source: str) -> Story:
     """Checks the text of a story. Raises Misconfigured naming ``source`` and line."""
-    top = table_of(parse_document(text, source))
+    top = table_of(parse_document(text, source, is_prose=True))
     top.allow(("name", "ecosystem", "acts", "expect"), ("policy",))
     acts = tuple(act for one in top.tables("acts") for act in _acts(one))
     if not acts:

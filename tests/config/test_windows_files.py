@@ -1,0 +1,98 @@
+"""Files as Windows leaves them: paths in double quotes, and the UTF-16 of PowerShell 5."""
+
+import json
+import os
+
+import pytest
+import yaml
+
+from bot.config.document import parse_document, read_document
+from bot.config.plain_text import NotText, decode_leniently, decoded
+from bot.config.saved import read_saved
+from bot.config.values import key_file
+from bot.errors import Misconfigured
+from bot.system.private_files import write_private
+from bot.system.small_files import MOST_BYTES
+
+PATHS = [
+    r"C:\Program Files\nodejs\npx.cmd",
+    r"C:\Users\nora\x",
+    r"C:\new",
+    r"c:\x64\tool",
+    "C:\\tools\\",
+    r"C:\\Users\nora",
+    r"--config=D:\temp",
+    r"\\nas\tools",
+    r"%APPDATA%\npm",
+    r".\run",
+    r".venv\bin\python",
+    r"node scripts\test.js",
+    r"src\tests",
+    r"my tools\setup",
+]
+
+
+@pytest.mark.parametrize("path", PATHS)
+def test_a_path_in_double_quotes_is_refused_with_the_cause(path):
+    with pytest.raises(Misconfigured, match=r"line 2: .*backslash.*single quotes"):
+        parse_document(f'kilo:\n  command: ["{path}", kilo]\n', "profiles.yml")
+
+
+@pytest.mark.parametrize("path", [*PATHS, "C:\\Users\\René\\bin"])
+def test_a_path_that_is_quoted_rightly_is_read(path):
+    for text in (f"'{path}'", json.dumps(path), yaml.safe_dump(path)):
+        assert parse_document(text, "profiles.yml").value == path
+
+
+@pytest.mark.parametrize("script", ["import os\nos.sep", "for x in y:\n\tprint(x)", 'a\t"b c"\n'])
+def test_a_script_keeps_its_escapes(script):
+    assert parse_document(json.dumps(script), "profiles.yml").value == script
+
+
+def test_a_story_keeps_its_line_breaks_but_garbles_no_path():
+    assert parse_document(r'"Plan A:\nrun.py"', "story", is_prose=True).value == "Plan A:\nrun.py"
+    with pytest.raises(Misconfigured, match="single quotes"):
+        parse_document(r'"In C:\Program Files\nodejs"', "story", is_prose=True)
+
+
+@pytest.mark.parametrize("first", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("mark", ["", "\ufeff"])
+def test_lines_that_powershell_appended_are_read(first, mark):
+    appended = f"{mark}B=Zoë\r\n{mark}C=3\r\n" if first != "utf-16" else "B=Zoë\r\nC=3\r\n"
+    data = "A=é\n".encode(first) + appended.encode("utf-16-le")
+    assert decoded(data) == decode_leniently(data) == "A=é\nB=Zoë\nC=3\n"
+
+
+@pytest.mark.parametrize(
+    ("data", "line"),
+    [
+        (b"A=1\nB=2" + "C=3\r\n".encode("utf-16-le"), 2),
+        (b"A=1\n" + "B=2\r\n".encode("utf-16-le") + b"C=34\r\n", 2),
+        ("A=1\r\n".encode("utf-16") + b"B=23\r\n", 2),
+        ("A=1\r\nB=2\r\n".encode("utf-16") + b"C=3\r\n", 3),
+    ],
+)
+def test_other_mixtures_are_refused_with_the_cause(data, line):
+    with pytest.raises(NotText, match=f"from line {line} on, UTF-8 and UTF-16 .* PowerShell"):
+        decoded(data)
+
+
+def test_a_byte_order_mark_does_not_hide_the_line_in_another_encoding():
+    with pytest.raises(NotText, match="line 2 is not in UTF-8"):
+        decoded("A=1\n".encode("utf-8-sig") + "B=é\n".encode("cp1252"))
+
+
+@pytest.mark.parametrize(
+    "read",
+    [
+        read_document,
+        lambda path: read_saved(path.parent),
+        lambda path: key_file("K", str(path), "a key"),
+    ],
+)
+def test_a_huge_file_is_refused_unread(tmp_path, read):
+    path = tmp_path / "ecos.env"
+    write_private(path, "")
+    os.truncate(path, MOST_BYTES + 1)
+    with pytest.raises(Misconfigured, match="larger than 1,000,000 bytes"):
+        read(path)
