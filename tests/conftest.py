@@ -153,6 +153,21 @@ def _no_demo_but_its_own(tmp_path_factory: pytest.TempPathFactory) -> Iterator[N
 
 
 @pytest.fixture(autouse=True)
+def _doctor_leaves_github_alone() -> Iterator[None]:
+    """With a token, ``ecos doctor`` tries the connection to GitHub."""
+    from bot.cli.checkup import network  # noqa: PLC0415
+
+    find_obstacle = network.find_obstacle
+
+    def find_at_test_host(client: Any, api: str) -> str | None:
+        return find_obstacle(client, api) if ".test/" in api else None
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(network, "find_obstacle", find_at_test_host)
+        yield
+
+
+@pytest.fixture(autouse=True)
 def _ctrl_c_interrupts() -> None:
     """Tests end commands with it. A shell ignores it in background jobs, and a closed uvloop keeps its handler."""
     signal.signal(signal.SIGINT, signal.default_int_handler)

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 
 import httpx
 
-from bot.api.rpc.caller import Address, Unreachable, refusal
-from bot.api.rpc.client import answer_in, http_client
+from bot.api.rpc.caller import Address, refusal
+from bot.api.rpc.client import answer_in, http_client, report_unreachable
 from bot.config.messaging import TOPIC
 from bot.errors import Outage, UserMistake
 from bot.messaging.bus.port import Bus
@@ -61,7 +61,7 @@ class Follower:
                     raise refusal(answer_in(answer))
                 await self._read(answer)
         except httpx.RequestError as error:
-            raise Unreachable(address, error) from None
+            raise report_unreachable(address, error) from None
 
     async def _read(self, answer: httpx.Response) -> None:
         """Reads the format as ecos writes it: each field on one line."""

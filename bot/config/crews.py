@@ -17,7 +17,7 @@ from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
 from bot.record.draft import Spent
-from bot.system.places import SYSTEM_VARIABLES, interpreter_in
+from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, interpreter_in
 from bot.vocabulary import Duration
 
 KEY_FILE = "ECOS_LLM_KEY_FILE"
@@ -25,7 +25,7 @@ KEY_VARIABLE = "ECOS_LLM_KEY_VARIABLE"
 BUDGETS = ("ECOS_LLM_RUN_BUDGET", "ECOS_LLM_DAY_BUDGET")
 PASSED_ON = (
     *("PATH", "LANG", "LC_ALL", "SSL_CERT_FILE", "SSL_CERT_DIR"),
-    *("HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY", "https_proxy", "http_proxy", "no_proxy"),
+    *PROXY_VARIABLES,
     *SYSTEM_VARIABLES,
 )
 """All variables of the bot's environment that crews get: how programs are found, and how a provider is reached."""

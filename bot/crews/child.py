@@ -12,6 +12,7 @@ from typing import Protocol
 
 from bot.crews.course import due, unfinished
 from bot.crews.llm.errors import TooLong, fault_of
+from bot.crews.llm.providers import route
 from bot.crews.model_client import ModelClient, one_line
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
@@ -90,5 +91,13 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
             cause = client.failure or error
             fault = _fault(cause, of_call=client.failure is not None)
             step = split.due(done) if job.brief.text else due(done)[0].name
-            return Stopped(f"{step}: {one_line(cause, model)}", fault)
+            return Stopped(f"{step}: {_describe_cause(cause, fault, model)}", fault)
     return Stopped()
+
+
+def _describe_cause(cause: Exception, fault: CrewFault, model: Model) -> str:
+    from bot.system.network.libraries import explain_library_failure  # noqa: PLC0415 slow to import
+
+    is_unreachable = fault in (CrewFault.UNREACHABLE, CrewFault.TIMEOUT)
+    explanation = explain_library_failure(cause, route(model).address) if is_unreachable else None
+    return explanation or one_line(cause, model)

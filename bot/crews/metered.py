@@ -14,6 +14,7 @@ from bot.crews.llm.providers import route
 from bot.crews.model_client import Message, ModelClient, Question, Request
 from bot.crews.settings import Model
 from bot.crews.tape import Answered
+from bot.system.network.libraries import configure_libraries
 
 _KEYS = ("role", "content", "tool_calls", "tool_call_id")
 """CrewAI adds keys to messages that some servers refuse."""
@@ -75,6 +76,7 @@ def _schema(answer: type) -> dict[str, Any]:
 
 
 def _ask(model: Model, request: Request) -> Answered:
+    configure_libraries(route(model).address)
     provider, question = _provider(model, request), request.question
     reply = provider.call([dict(one) for one in question.messages], list(question.tools) or None)
     usage = provider.get_token_usage_summary()

@@ -7,7 +7,6 @@ import asyncio
 import re
 import secrets
 from dataclasses import dataclass, field
-from functools import cache
 from hashlib import sha256
 from urllib.parse import urlencode, urlsplit
 
@@ -16,16 +15,16 @@ import structlog
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from bot.config.dashboard import CALLBACK, LOOPBACK, DashboardSettings
+from bot.config.dashboard import CALLBACK, DashboardSettings
 from bot.config.variables import GITHUB_API
 from bot.dashboard.cookies import Cookies, encoded, same
 from bot.dashboard.prefix import begin_visit
 from bot.errors import Outage, UserMistake
 from bot.record.snapshots import Actor
+from bot.system.network.clients import create_transport
 from bot.vocabulary import UserId
 
 _OWN_PATH = re.compile(r"/(?!/|sign-)[^\\\x00-\x20\x7f-\U0010ffff]{0,1000}")
-_tls = cache(httpx.create_ssl_context)
 
 
 def own_path(wanted: str) -> str:
@@ -40,6 +39,10 @@ class Provider:
     pages: str = "https://github.com"
     api: str = GITHUB_API
     transport: httpx.AsyncBaseTransport | None = None
+
+    def connect(self, address: str) -> httpx.AsyncClient:
+        transport = self.transport or create_transport(address)
+        return httpx.AsyncClient(headers={"accept": "application/json"}, transport=transport)
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,23 +97,18 @@ class SignIn:
 
     async def _user(self, form: dict[str, str]) -> Actor:
         github = self.provider
-        async with httpx.AsyncClient(
-            headers={"accept": "application/json"},
-            verify=_tls(),
-            trust_env=urlsplit(github.api).hostname not in LOOPBACK,
-            transport=github.transport,
-        ) as client:
-            form = form | {"client_secret": self.settings.client_secret}
+        form = form | {"client_secret": self.settings.client_secret}
+        async with github.connect(github.pages) as client:
             answer = await client.post(f"{github.pages}/login/oauth/access_token", data=form)
-            body = answer.raise_for_status().json()
-            if "error" in body:
-                structlog.get_logger().warning("dashboard: sign-in refused", reason=body["error"])
-                raise UserMistake(
-                    f"GitHub refused the sign-in ({body['error']}). Sign in again. If that fails too, "
-                    "ask the operator to check ECOS_CLIENT_SECRET and the App's callback URL."
-                )
-            bearer = {"authorization": f"Bearer {body['access_token']}"}
-            user = (
-                (await client.get(f"{github.api}/user", headers=bearer)).raise_for_status().json()
+        body = answer.raise_for_status().json()
+        if "error" in body:
+            structlog.get_logger().warning("dashboard: sign-in refused", reason=body["error"])
+            raise UserMistake(
+                f"GitHub refused the sign-in ({body['error']}). Sign in again. If that fails too, "
+                "ask the operator to check ECOS_CLIENT_SECRET and the App's callback URL."
             )
-            return Actor(UserId(int(user["id"])), str(user["login"]))
+        bearer = {"authorization": f"Bearer {body['access_token']}"}
+        async with github.connect(github.api) as client:
+            answer = await client.get(f"{github.api}/user", headers=bearer)
+        user = answer.raise_for_status().json()
+        return Actor(UserId(int(user["id"])), str(user["login"]))

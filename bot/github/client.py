@@ -16,8 +16,10 @@ import httpx
 from bot.github.app_auth import ANONYMOUS, AppAuth, Token, UserAuth, out_of_reach, suspended
 from bot.github.etags import Etags, Remembered
 from bot.github.evidence.log_download import download_log
-from bot.github.http import API_VERSION, build_transport, decode_json, is_same_origin, remove_token
+from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
 from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
+from bot.system.network.clients import create_client
+from bot.system.network.failures import describe_failure
 
 MOST_BYTES = 80_000_000
 """A page of 100 comments of 65,536 characters, each escaped with up to 12 bytes."""
@@ -94,10 +96,10 @@ class HttpGitHub:
     async def __aenter__(self) -> Self:
         # Shorter than the whole, so that a connection that failed is reported as such.
         brief = min(CONNECT_SECONDS, self._timeout / 2)
-        pool = httpx.AsyncClient(
+        pool = create_client(
+            self._url,
             headers={"User-Agent": self._user_agent, "Accept": "application/vnd.github+json"},
             timeout=httpx.Timeout(self._timeout, connect=brief, pool=brief),
-            transport=build_transport(self._url),
         )
         self._pool = await self._opened.enter_async_context(pool)
         return self
@@ -242,7 +244,7 @@ class HttpGitHub:
             return NoAnswer(str(veto), sent=False)
         # InvalidURL: httpx parses the address of a redirect even if it does not follow it.
         except (httpx.RequestError, httpx.InvalidURL, OSError) as error:
-            return NoAnswer(type(error).__name__, sent=not isinstance(error, _NOT_SENT))
+            return NoAnswer(describe_failure(error), sent=not isinstance(error, _NOT_SENT))
 
     async def _read(self, response: httpx.Response, progress: _Progress) -> _Raw:
         """Read the whole body, or none of it if it is longer than any answer that ecos asks for."""

@@ -19,9 +19,11 @@ from githubkit.retry import RetryOption
 from githubkit.throttling import LocalThrottler
 
 from bot.github.app_auth import UserAuth
-from bot.github.http import API_VERSION, build_transport, decode_json, is_same_origin, remove_token
+from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, NoAnswer, Outcome
+from bot.system.network.clients import create_transport
+from bot.system.network.failures import describe_failure
 
 TIMEOUT_SECONDS = 30.0
 MOST_CONCURRENT_REQUESTS = 10
@@ -70,7 +72,7 @@ class RunnerGitHub:
         self._kit = GitHubCore(
             base_url=api_url,
             user_agent="ecos",
-            async_transport=build_transport(self._url),
+            async_transport=create_transport(self._url),
             async_event_hooks={"request": [self._authorize], "response": [_repair_limit_headers]},
             http_cache=False,
             throttler=self._throttler,
@@ -106,7 +108,7 @@ class RunnerGitHub:
             response = failure.response
         except RequestError as error:
             # Its message may quote a header.
-            return NoAnswer(type(error.exc).__name__, sent=True)
+            return NoAnswer(describe_failure(error.exc), sent=True)
         except TimeoutError:
             return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
         except _StillLimited:

@@ -9,10 +9,10 @@ from typing import Literal
 from urllib.parse import urlsplit
 
 from bot.errors import Outage
-from bot.github.http import LOOPBACK
 from bot.github.objects import ItemRead, Named, Shape, parse
 from bot.github.port import Answer, Call, GitHub
 from bot.github.reader import if_present, parsed, read_item, repository_path, spoken
+from bot.system.network.proxies import LOOPBACK
 from bot.vocabulary import IssueRef, RepoName
 
 

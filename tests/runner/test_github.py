@@ -8,12 +8,12 @@ from contextlib import asynccontextmanager
 import pytest
 
 from bot.errors import Outage
-from bot.github import http
 from bot.github.app_auth import UserAuth, given_token
 from bot.github.port import Answer, Call, NoAnswer
 from bot.runner import github as runner_github
 from bot.runner.github import RunnerGitHub
 from bot.runner.pulls import Pulls
+from bot.system.network import proxies
 from bot.vocabulary import DAY, Instant, IssueRef, RepoName
 from tests.github.tiny_server import Asked, Say, TinyServer
 
@@ -113,7 +113,7 @@ async def test_proxy_is_used_only_for_a_remote_github(
         monkeypatch.setenv("http_proxy", proxy.url.removesuffix("/api/v3"))
         monkeypatch.setenv("no_proxy", "")
         if is_remote:
-            monkeypatch.setattr(http, "LOOPBACK", ())
+            monkeypatch.setattr(proxies, "LOOPBACK", ())
         async with connect(Say()) as (github, _):
             await github.send(READ)
     assert bool(proxy.asked) == is_remote

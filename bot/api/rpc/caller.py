@@ -43,14 +43,12 @@ class Answer(NamedTuple):
 class Unreachable(Outage):
     """No answer came. ``sent``: the request may have arrived."""
 
-    def __init__(self, address: Address, error: Exception, *, sent: bool = True) -> None:
+    def __init__(
+        self, address: Address, error: Exception, *, sent: bool = True, advice: str = ""
+    ) -> None:
         reason = str(error) or type(error).__name__
-        advice = (
-            "name its authority in SSL_CERT_FILE"
-            if "CERTIFICATE" in reason
-            else "does `ecos serve` run?"
-        )
-        super().__init__(f"ecos does not answer at {address.url} ({reason}): {advice}")
+        ending = f": {advice}" if advice else f" ({reason}): does `ecos serve` run?"
+        super().__init__(f"ecos does not answer at {address.url}{ending}")
         self.sent = sent
 
 

@@ -6,19 +6,25 @@ import httpx
 
 from bot.api.rpc.caller import Address, Answer, Caller, Unreachable
 from bot.messaging import jsonrpc
+from bot.system.network.clients import create_transport
+from bot.system.network.failures import ConnectionBlocked
 from bot.vocabulary import Duration
 
 
 def http_client(address: Address, timeout: float | None = None) -> httpx.AsyncClient:
     secure = urlsplit(address.url).scheme == "https"
+    # Without TLS, a proxy would read the token.
+    transport = create_transport(address.url, use_proxy=secure)
     return httpx.AsyncClient(
-        base_url=address.url,
-        headers=address.headers,
-        timeout=timeout,
-        verify=secure,  # loading the authorities takes 40 ms
-        limits=httpx.Limits(keepalive_expiry=4),  # the server closes idle connections after 5 s
-        trust_env=secure,  # else a proxy would read the token
+        base_url=address.url, headers=address.headers, timeout=timeout, transport=transport
     )
+
+
+def report_unreachable(address: Address, error: httpx.RequestError) -> Unreachable:
+    """Return the outage for ``error``, with the remedy if a certificate or a proxy is its cause."""
+    if isinstance(error, ConnectionBlocked):
+        return Unreachable(address, error, sent=False, advice=str(error))
+    return Unreachable(address, error, sent=not isinstance(error, httpx.ConnectError))
 
 
 def answer_in(response: httpx.Response) -> Answer:
@@ -37,5 +43,4 @@ class Client(Caller):
         try:
             return answer_in(await self._http.post("rpc", content=body, headers=headers))
         except httpx.RequestError as error:
-            sent = not isinstance(error, httpx.ConnectError)
-            raise Unreachable(self.address, error, sent=sent) from None
+            raise report_unreachable(self.address, error) from None

@@ -14,6 +14,7 @@ from bot.cli.checkup.dashboard import dashboard
 from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
 from bot.cli.checkup.gates import gates
 from bot.cli.checkup.group import first_start, group
+from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_privacy, policy
 from bot.cli.checkup.profiles import check_profiles
 from bot.cli.checkup.registration import Ask, Registered, registered
@@ -103,6 +104,7 @@ def _findings(
     """
     yield machine.disk(environment)
     report = bot_report(environment)
+    yield from check_network(environment, is_running=bool(report.get("running")))
     if "polling" not in report and _needs_no_app(environment):
         yield from _of_scan(environment)
         return

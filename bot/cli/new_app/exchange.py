@@ -7,6 +7,7 @@ import httpx
 
 from bot.errors import Outage, UserMistake
 from bot.github.objects import Account, Named, actor, parse
+from bot.system.network.clients import create_client
 
 TIMEOUT = 30.0
 """Seconds."""
@@ -46,9 +47,8 @@ class _NewApp(Named):
 
 def visitor(api: str, timeout: float) -> httpx.AsyncClient:
     """A client without credentials. It uses no proxy for a GitHub on this machine."""
-    here = urlsplit(api).hostname in ("127.0.0.1", "::1", "localhost")
     headers = {"accept": "application/vnd.github+json", "user-agent": "ecos"}
-    return httpx.AsyncClient(timeout=timeout, trust_env=not here, headers=headers)
+    return create_client(api, timeout=timeout, headers=headers)
 
 
 async def exchange(api: str, code: str) -> RegisteredApp:

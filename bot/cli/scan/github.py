@@ -15,6 +15,7 @@ from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.github.spending.response_times import LONGEST_RESPONSE, ResponseTimes
 from bot.orchestrator.say.log_text import when
 from bot.system.clock import wall_clock
+from bot.system.network.failures import has_remedy
 from bot.vocabulary import Duration, Instant
 
 AT_ONCE = 4
@@ -78,6 +79,8 @@ class ReadOnly:
                 await asyncio.sleep(pause)
         if isinstance(outcome, Answer):
             raise Interrupted(f"GitHub answers {outcome.status}: run the scan again later")
+        if has_remedy(outcome.reason):
+            raise Interrupted(f"No answer from {self._host}: {outcome.reason}")
         raise Interrupted(
             f"No answer from {self._host} ({outcome.reason}): check the network, a proxy, and ECOS_GITHUB_API_URL"
         )

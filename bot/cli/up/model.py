@@ -9,6 +9,8 @@ from bot.config.variables import texts_of
 from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, Model
 from bot.errors import Misconfigured
+from bot.system.network.clients import create_client
+from bot.system.network.failures import ConnectionBlocked
 
 NONE = "none"
 EXAMPLE = "http://localhost:4000/v1 my-model GATEWAY_KEY"
@@ -60,8 +62,10 @@ async def find_model_fault(model: Model, environment: Mapping[str, str]) -> str 
     address = str(route(model).base_url).rstrip("/")
     headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
     try:
-        async with httpx.AsyncClient(timeout=TIMEOUT_SECONDS) as client:
+        async with create_client(address, timeout=TIMEOUT_SECONDS) as client:
             answer = await client.get(f"{address}/models", headers=headers)
+    except (ConnectionBlocked, Misconfigured) as blocked:
+        return f"The model at {address} cannot be reached: {blocked}."
     except (httpx.HTTPError, httpx.InvalidURL, UnicodeError):
         return f"The model does not answer at {address}: start it, or correct the address with {_CHANGE}."
     if answer.status_code in (401, 403):

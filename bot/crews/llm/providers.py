@@ -31,6 +31,11 @@ class Route:
     base_url: str | None
 
     @property
+    def address(self) -> str:
+        """Where requests go. If only CrewAI knows that, it is some host on the internet."""
+        return self.base_url or "https://provider.invalid"
+
+    @property
     def compatible(self) -> bool:
         """Whether it is OpenAI's API, which takes a JSON schema."""
         return self.provider in _COMPATIBLE

@@ -7,9 +7,11 @@ import asyncio
 
 import httpx
 
+from bot.errors import Misconfigured
 from bot.github.evidence.job_log import ERROR, GAP
-from bot.github.http import build_transport
 from bot.github.port import Answer, NoAnswer
+from bot.system.network.clients import create_client
+from bot.system.network.failures import describe_failure
 
 SECONDS = 10.0
 SILENT_SECONDS = 2.0
@@ -72,9 +74,14 @@ async def download_log(link: str, api: httpx.URL) -> Answer | NoAnswer:
         return NoAnswer("the link to the log is no URL", sent=False)
     if url.scheme not in ("https", api.scheme):
         return NoAnswer("the link to the log is not encrypted", sent=False)
-    transport = await asyncio.to_thread(build_transport, url)  # loading the authorities is slow
     headers = {"user-agent": "ecos", "accept-encoding": "identity"}
-    client = httpx.AsyncClient(transport=transport, headers=headers, timeout=SILENT_SECONDS)
+    try:
+        # In a thread, since loading the authorities is slow.
+        client = await asyncio.to_thread(
+            create_client, url, headers=headers, timeout=SILENT_SECONDS
+        )
+    except Misconfigured as mistake:
+        return NoAnswer(str(mistake), sent=False)
     sample = _Sample()
     try:
         async with client, asyncio.timeout(SECONDS):
@@ -82,7 +89,7 @@ async def download_log(link: str, api: httpx.URL) -> Answer | NoAnswer:
     except (httpx.HTTPError, httpx.InvalidURL, OSError) as error:  # TimeoutError is an OSError
         if lines := sample.finish().rpartition("\n")[0]:
             return Answer(200, body=f"{lines}\n{UNFINISHED}\n")
-        return NoAnswer(type(error).__name__, sent=True)
+        return NoAnswer(describe_failure(error), sent=True)
 
 
 async def _read_log(client: httpx.AsyncClient, url: httpx.URL, sample: _Sample) -> Answer:

@@ -7,11 +7,10 @@ from collections.abc import Iterable, Mapping
 from bot.config.installation import IN_RUN
 from bot.config.variables import CREDENTIAL_NAME, is_credential
 from bot.errors import Misconfigured
-from bot.system.places import SYSTEM_VARIABLES, USER_VARIABLES
+from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.secrets import Secrets, read_secrets
 
 _CERTIFICATES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE")
-_PROXIES = ("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy")
 FIXED = {
     IN_RUN: "1",
     "TERM": "dumb",
@@ -31,7 +30,9 @@ def of_machine(given: Mapping[str, str]) -> dict[str, str]:
     """What every program needs. The PATH has no relative folder, and leads to ``ecos``."""
     names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *_CERTIFICATES, "DO_NOT_TRACK")
     kept = {name: given[name] for name in names if name in given}
-    proxies = {name: text for name, text in given.items() if name in _PROXIES and "@" not in text}
+    proxies = {
+        name: text for name, text in given.items() if name in PROXY_VARIABLES and "@" not in text
+    }
     folders = [*given.get("PATH", os.defpath).split(os.pathsep), sysconfig.get_path("scripts")]
     absolute = [one for one in dict.fromkeys(folders) if os.path.isabs(one.strip('"'))]  # noqa: PTH117
     return kept | proxies | {"PATH": os.pathsep.join(absolute)}

@@ -40,6 +40,14 @@ _SETTINGS = {
     "maintenance.auto": "false",
     "submodule.recurse": "false",
 }
+_REMEDIES = {
+    "certificate": (
+        "git has its own list of authorities: on Windows run `git config --global http.sslBackend schannel`, "
+        "or name the authority's PEM file in SSL_CERT_FILE"
+    ),
+    "(?:response|code) 407": "the proxy wants a password: put USER:PASSWORD@ before its host in HTTPS_PROXY",
+    "(?i:proxy|SOCKS)": "check the proxy in HTTPS_PROXY, ALL_PROXY or git's http.proxy",
+}
 
 
 def check_git(oldest: tuple[int, int] = OLDEST) -> None:
@@ -85,6 +93,8 @@ class Git:
     def of_user(cls, environment: Mapping[str, str]) -> Self:
         kept = {k: v for k, v in environment.items() if k[:4] != "GIT_" or k.startswith(_KEPT)}
         quiet = {"GIT_TERMINAL_PROMPT": "0", "GIT_ASKPASS": "", "LC_ALL": "C"}
+        if authorities := environment.get("SSL_CERT_FILE", "").strip().strip('"'):
+            kept.setdefault("GIT_SSL_CAINFO", authorities)
         return cls(kept | quiet, _SETTINGS)
 
     def at(self, folder: Path, **variables: str) -> Self:
@@ -128,8 +138,17 @@ class Git:
         output = printed.decode(errors="surrogateescape")
         if code not in ok:
             reason = errors.decode(errors="replace")
-            raise GitFailed(shown(reason) or f"exit code {code}", output, reason)
+            message = shown(reason) or f"exit code {code}"
+            raise GitFailed(message + _find_remedy(reason), output, reason)
         return output
+
+
+def _find_remedy(errors: str) -> str:
+    """Return what to add to git's ``errors`` if they are about a certificate or a proxy, and else nothing."""
+    for words, remedy in _REMEDIES.items():
+        if re.search(f"unable to access .*(?:{words})", errors):
+            return f" ({remedy})"
+    return ""
 
 
 def names(output: str) -> tuple[str, ...]:

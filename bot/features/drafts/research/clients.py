@@ -12,7 +12,7 @@ from typing import Any
 from urllib.parse import quote
 
 import arxiv
-import requests
+import httpx
 from habanero import Crossref
 
 from bot.config.research import ResearchSettings
@@ -26,6 +26,8 @@ from bot.orchestrator.runtime.library import (
     keywords,
     words,
 )
+from bot.system.network.clients import create_blocking_client
+from bot.system.network.libraries import explain_library_failure
 from bot.text.address import visible
 from bot.text.plain import shortened
 
@@ -44,8 +46,10 @@ def fetch(query: Query, settings: ResearchSettings) -> tuple[Paper, ...]:
     except Exception as error:  # noqa: BLE001 the clients raise errors of many types for odd answers
         response = _response(error)
         if response is None:
+            address = settings.arxiv if query.service is Service.ARXIV else settings.crossref
             raise ServiceUnavailable(
-                f"no usable answer ({type(error.__cause__ or error).__name__})"
+                explain_library_failure(error, address)
+                or f"no usable answer ({type(error.__cause__ or error).__name__})"
             ) from None
         if response.status_code == 404 and query.id and "Resource not found" in response.text:
             return ()
@@ -67,13 +71,15 @@ def _seconds(retry_after: str) -> float:
     return mktime_tz(date) - time.time() if date and date[0] < 10_000 else 0
 
 
-class _Session(requests.Session):
+class _Session:
     """The client's own session has no timeout, and takes an error, a cut feed or a web page for an empty result."""
 
-    timeout: float
+    def __init__(self, timeout: float) -> None:
+        self._timeout = timeout
 
-    def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:
-        response = super().send(request, **options | {"timeout": self.timeout})
+    def get(self, url: str, headers: dict[str, str]) -> httpx.Response:
+        with create_blocking_client(url, timeout=self._timeout, follow_redirects=True) as client:
+            response = client.get(url, headers=headers)
         feed = response.content.rstrip()
         if re.search(rb"<id>[^<]*/api/errors#incorrect_id", feed):
             raise IdRefused
@@ -99,16 +105,15 @@ def _arxiv(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
     client = arxiv.Client(size, num_retries=0)
     client.query_url_format = settings.arxiv + "?{}"
     search = arxiv.Search(terms, ids, start + size)
-    with _Session() as session:
-        session.timeout, client._session = settings.timeout, session  # noqa: SLF001 see _Session
-        for one in client.results(search, start):
-            later = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{one.journal_ref} {one.comment}")
-            yield Paper(
-                re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", one.get_short_id()),
-                _line(one.title, 300),
-                tuple(_line(author.name, 60) for author in one.authors[:50]),
-                (one.published.year, one.updated.year, *map(int, later)),
-            )
+    client._session = _Session(settings.timeout)  # noqa: SLF001 see _Session
+    for one in client.results(search, start):
+        later = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{one.journal_ref} {one.comment}")
+        yield Paper(
+            re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", one.get_short_id()),
+            _line(one.title, 300),
+            tuple(_line(author.name, 60) for author in one.authors[:50]),
+            (one.published.year, one.updated.year, *map(int, later)),
+        )
 
 
 def _crossref(query: Query, settings: ResearchSettings) -> Iterator[Paper]:

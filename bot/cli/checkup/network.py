@@ -1,0 +1,57 @@
+"""Checks that no proxy or certificate keeps this terminal from reaching GitHub."""
+
+import asyncio
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+
+import httpx
+
+from bot.cli.checkup.finding import Finding, wrong
+from bot.config.settings import Settings, read_settings
+from bot.config.user_token import user_auth
+from bot.errors import Misconfigured
+from bot.system.network.clients import create_client
+from bot.system.network.failures import ConnectionBlocked
+
+TIMEOUT_SECONDS = 5
+
+
+def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterator[Finding]:
+    """Check the proxy and the authorities that are set. With a user's token and no running bot, also connect."""
+    try:
+        settings = read_settings(environment, complete=False)
+    except Misconfigured:
+        return  # the settings have their own lines
+    api = settings.github_api_url
+    try:
+        client = create_client(api, timeout=TIMEOUT_SECONDS)
+    except Misconfigured as mistake:
+        yield wrong("network", str(mistake))
+        return
+    if is_running or not api.startswith("https:") or not _has_token(settings, environment):
+        return
+    if obstacle := find_obstacle(client, api):
+        yield wrong("network", f"{settings.github_host} cannot be reached: {obstacle}")
+
+
+def find_obstacle(client: httpx.AsyncClient, api: str) -> str | None:
+    """Make a request that needs no token. Returns the cause and the remedy if it is blocked."""
+
+    async def request() -> None:
+        async with client:
+            await client.get(f"{api}/rate_limit")
+
+    with suppress(httpx.HTTPError):  # being offline is no fault of the settings
+        try:
+            asyncio.run(request())
+        except ConnectionBlocked as blocked:
+            return str(blocked)
+    return None
+
+
+def _has_token(settings: Settings, environment: Mapping[str, str]) -> bool:
+    try:
+        user_auth(settings.github_host, environment)
+    except Misconfigured:
+        return False
+    return True

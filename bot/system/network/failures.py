@@ -1,0 +1,102 @@
+"""Says why a connection failed and what to do, if a certificate or a proxy is the cause.
+
+No text quotes an error's message, which may have a header or a password.
+"""
+
+import re
+import ssl
+
+import httpx
+
+from bot.system.network.authorities import FILE, find_authority_variable
+from bot.system.network.proxies import Proxy
+
+# OpenSSL's codes, and those of Windows.
+_OUT_OF_DATE = (9, 10, 0x800B0101)
+_OTHER_NAME = (62, 64, 0x800B010F)
+_WANTS_PASSWORD = re.compile(r"407\b|Invalid username|Requested .* from proxy server")
+"""How httpcore reports it, for HTTP and for SOCKS."""
+_EXPLANATION = re.compile(
+    r"the server's certificate |the proxy in |no connection through the proxy "
+)
+
+
+class ConnectionBlocked(httpx.ConnectError):
+    """The request was not sent. The message has the cause and the remedy, and no secret."""
+
+
+def describe_failure(error: BaseException) -> str:
+    """Return the cause and the remedy if they are known, and else only the type of ``error``."""
+    return str(error) if isinstance(error, ConnectionBlocked) else type(error).__name__
+
+
+def has_remedy(reason: str) -> bool:
+    """Whether ``reason``, from :func:`describe_failure`, says what to do."""
+    return bool(_EXPLANATION.match(reason))
+
+
+def explain_failure(
+    error: BaseException, proxy: Proxy | None, *, is_connecting: bool = False
+) -> str | None:
+    """Return the cause and the remedy for an error of any HTTP library, or ``None`` if it has another cause.
+
+    ``is_connecting``: the caller knows that the request had not been sent yet.
+    """
+    causes = _list_causes(error)
+    for cause in causes:
+        if isinstance(cause, ssl.SSLCertVerificationError):
+            return _explain_certificate(cause)
+    if proxy is None:
+        return None
+    # httpx, httpx2 and their cores each have these classes.
+    by_name = {type(cause).__name__: cause for cause in causes}
+    if "ProxyError" in by_name:
+        return explain_refusal(str(by_name["ProxyError"]), proxy)
+    is_socks_error = any(type(cause).__module__.startswith("socksio") for cause in causes)
+    if is_connecting or is_socks_error or by_name.keys() & {"ConnectError", "ConnectTimeout"}:
+        return (
+            f"no connection through the proxy in {proxy.source}: start it or the VPN, "
+            "correct its address and kind (http:// or socks5://), or remove it"
+        )
+    return None
+
+
+def explain_refusal(answer: str, proxy: Proxy) -> str:
+    """Explain the ``answer`` with which a proxy refused, such as ``407``."""
+    if _WANTS_PASSWORD.match(answer):
+        status = " (407)" if answer.startswith("407") else ""
+        return (
+            f"the proxy in {proxy.source} wants a valid user name and password{status}: "
+            "put USER:PASSWORD@ before its host; for a Windows login, use a relay such as Px"
+        )
+    code = re.match(r"[0-9]{3}\b", answer)
+    status = f" ({code[0]})" if code else ""
+    return (
+        f"the proxy in {proxy.source} does not connect to this host{status}: "
+        "ask its administrator to allow the host, or add the host to NO_PROXY"
+    )
+
+
+def _explain_certificate(error: ssl.SSLCertVerificationError) -> str:
+    code = getattr(error, "verify_code", None)
+    if code in _OUT_OF_DATE:
+        return "the server's certificate has expired or is not valid yet: check this machine's date"
+    if code in _OTHER_NAME:
+        return "the server's certificate is for another host: check the address, or sign in to this network"
+    if variable := find_authority_variable():
+        return (
+            f"the server's certificate is from no authority in {variable}: "
+            "add the authority there, or unset it to use the system's certificates"
+        )
+    return (
+        "the server's certificate is from an unknown authority, such as a company's proxy or a virus scanner: "
+        f"add that authority to the system's certificates, or name its PEM file in {FILE}"
+    )
+
+
+def _list_causes(error: BaseException | None) -> list[BaseException]:
+    causes: list[BaseException] = []
+    while error is not None and error not in causes:
+        causes.append(error)
+        error = error.__cause__ or error.__context__
+    return causes

@@ -1,0 +1,67 @@
+"""Finds the proxy for an address, in the environment or in the settings of Windows and macOS.
+
+No message quotes a proxy's address, which may have a password.
+"""
+
+import os
+from dataclasses import dataclass, field
+from urllib.request import getproxies, proxy_bypass
+
+import httpx
+
+from bot.errors import Misconfigured
+
+LOOPBACK = ("localhost", "127.0.0.1", "::1")
+_SCHEMES = ("http", "https", "socks5", "socks5h")
+
+
+@dataclass(frozen=True, slots=True)
+class Proxy:
+    """``source`` is where the user can change it, such as ``HTTPS_PROXY``."""
+
+    source: str
+    url: httpx.URL = field(repr=False)
+
+
+def find_proxy(url: httpx.URL) -> Proxy | None:
+    """Return the proxy for ``url``; this machine needs none. Raises Misconfigured if it is malformed."""
+    if is_exempt(url):
+        return None
+    return read_proxy(url.scheme) or read_proxy("all")
+
+
+def is_exempt(url: httpx.URL) -> bool:
+    """Whether ``url`` is reached without any proxy."""
+    return url.host in LOOPBACK or not getproxies() or bool(proxy_bypass(url.netloc.decode()))
+
+
+def read_proxy(kind: str) -> Proxy | None:
+    """Return the proxy for ``http``, ``https`` or ``all``. Raises Misconfigured if it is malformed."""
+    # `set NAME="value"` in cmd keeps the quotes.
+    address = getproxies().get(kind, "").strip().strip("\"'")
+    if not address:
+        return None
+    names = (f"{kind}_proxy", f"{kind.upper()}_PROXY")
+    source = next((name for name in names if os.environ.get(name)), "the system's settings")
+    url = _parse_address(address)
+    if url is None:
+        raise Misconfigured(
+            f"The proxy in {source} is no address that ecos can use: write http://HOST:PORT or socks5://HOST:PORT, "
+            "with USER:PASSWORD@ before the host if needed. In these, write / as %2F, # as %23 and ? as %3F"
+        )
+    return Proxy(source, url)
+
+
+def _parse_address(address: str) -> httpx.URL | None:
+    try:
+        url = httpx.URL(address if "://" in address else f"http://{address}")
+    except (httpx.InvalidURL, UnicodeError):
+        return None
+    if url.scheme == "socks":  # as GNOME writes it
+        url = url.copy_with(scheme="socks5")
+    has_host = bool(url.raw_host) and b"%" not in url.raw_host
+    has_valid_port = url.port is None or 0 < url.port < 2**16
+    has_cut_password = b"@" in url.raw_path or "@" in url.fragment
+    if url.scheme in _SCHEMES and has_host and has_valid_port and not has_cut_password:
+        return url
+    return None

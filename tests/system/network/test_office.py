@@ -1,0 +1,262 @@
+"""ecos behind a company's authority and proxy, with real connections."""
+
+import os
+import re
+import socket
+import ssl
+from pathlib import Path
+
+import httpx
+import pytest
+import truststore
+
+from bot.api.rpc.caller import Address, Unreachable
+from bot.api.rpc.client import Client
+from bot.cli.main import main
+from bot.cli.up.model import find_model_fault
+from bot.config.research import ResearchSettings
+from bot.crews.settings import Model
+from bot.errors import Misconfigured
+from bot.features.drafts.research.clients import fetch
+from bot.github.app_auth import ANONYMOUS
+from bot.github.client import HttpGitHub
+from bot.github.evidence.log_download import download_log
+from bot.github.port import Answer, Call, NoAnswer
+from bot.lab.demo.chaos import CLIENT_TIMEOUT
+from bot.orchestrator.runtime.library import Query, Service, ServiceUnavailable
+from bot.runner.git.program import Git, GitFailed
+from bot.system.network import authorities
+from bot.system.network.clients import create_client
+from bot.system.network.failures import ConnectionBlocked
+from bot.system.network.libraries import configure_libraries
+from bot.system.places import PROXY_VARIABLES
+from tests.system.network.office import (
+    HOST,
+    listen,
+    read_head,
+    serve_connect_proxy,
+    serve_socks_proxy,
+    serve_tls,
+    write_certificate,
+)
+
+pytestmark = pytest.mark.anyio
+
+API = f"https://{HOST}/api/v3"
+PROXIES = {"http": serve_connect_proxy, "socks5": serve_socks_proxy, "socks": serve_socks_proxy}
+
+
+@pytest.fixture(autouse=True)
+def environment(monkeypatch):
+    """The process's environment, without the proxies and authorities of this machine."""
+    before = dict(os.environ)
+    for name in (*PROXY_VARIABLES, "SSL_CERT_FILE", "SSL_CERT_DIR", "GIT_SSL_CAINFO"):
+        os.environ.pop(name, None)
+    yield os.environ
+    os.environ.clear()
+    os.environ.update(before)
+
+
+@pytest.fixture
+def certificate(tmp_path):
+    return str(write_certificate(tmp_path / "office.pem"))
+
+
+@pytest.fixture
+def port(certificate):
+    with serve_tls(certificate) as port:
+        yield port
+
+
+@pytest.fixture
+def locked_proxy(environment, port):
+    with serve_connect_proxy(port, "nora:s3cret") as proxy:
+        environment["HTTPS_PROXY"] = f"http://nora:wr0ng@127.0.0.1:{proxy}"
+        yield
+
+
+async def ask_github(api=API):
+    async with HttpGitHub(api, ANONYMOUS, timeout=CLIENT_TIMEOUT) as github:
+        return await github.send(Call(None, "POST", "/user"))
+
+
+async def find_reason(api=API):
+    outcome = await ask_github(api)
+    assert isinstance(outcome, NoAnswer)
+    assert not outcome.sent
+    return outcome.reason
+
+
+@pytest.mark.parametrize("scheme", PROXIES)
+async def test_github_is_reached_through_a_proxy(environment, certificate, port, scheme):
+    with PROXIES[scheme](port, "nora:s3#cret") as proxy:
+        environment["ALL_PROXY"] = f'"{scheme}://nora:s3%23cret@127.0.0.1:{proxy}/"'
+        environment["SSL_CERT_FILE"] = certificate
+        assert isinstance(await ask_github(), Answer)
+
+
+@pytest.mark.parametrize("scheme", ["http", "socks5"])
+@pytest.mark.parametrize("login", ["", "nora:wr0ng@"])
+async def test_a_proxy_that_wants_a_password_says_so(environment, port, scheme, login):
+    with PROXIES[scheme](port, "nora:s3cret") as proxy:
+        environment["HTTPS_PROXY"] = f"{scheme}://{login}127.0.0.1:{proxy}"
+        reason = await find_reason()
+    assert "HTTPS_PROXY wants a valid user name and password" in reason
+    assert "wr0ng" not in reason
+
+
+async def test_a_407_without_a_tunnel_is_no_answer_of_github(environment, port):
+    with serve_connect_proxy(port, "nora:s3cret") as proxy:
+        environment["HTTP_PROXY"] = f"127.0.0.1:{proxy}"
+        assert "(407)" in await find_reason(f"http://{HOST}")
+
+
+@pytest.mark.parametrize("scheme", ["http", "socks5"])
+@pytest.mark.parametrize("handle", [read_head, lambda peer: peer.sendall(b"SSH-2.0\r\n\r\n")])
+async def test_a_silent_or_foreign_proxy_is_named(environment, scheme, handle):
+    def hold(connection):
+        handle(connection)
+        read_head(connection)
+
+    with listen(hold) as proxy:
+        environment["ALL_PROXY"] = f"{scheme}://127.0.0.1:{proxy}"
+        async with create_client(API, timeout=httpx.Timeout(None, connect=0.1)) as client:
+            with pytest.raises(ConnectionBlocked, match="through the proxy in ALL_PROXY: start it"):
+                await client.get(API)
+
+
+async def test_a_proxy_that_does_not_run_is_named(environment):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        environment["HTTPS_PROXY"] = f"127.0.0.1:{closed.getsockname()[1]}"
+        assert "no connection through the proxy in HTTPS_PROXY" in await find_reason()
+
+
+@pytest.mark.parametrize(
+    "address",
+    ["socks4://p:1", "http://", "http://p:port", "p:99999", "my proxy:1", "http://me:12#s3cret@p"],
+)
+def test_a_malformed_proxy_is_refused_without_repeating_it(environment, address):
+    environment["HTTPS_PROXY"] = address
+    with pytest.raises(Misconfigured, match="HTTPS_PROXY is no address") as refusal:
+        create_client(API)
+    assert "s3cret" not in str(refusal.value)
+
+
+async def test_this_machine_needs_no_proxy(environment, certificate, port):
+    environment.update(HTTPS_PROXY="socks4://wrong", SSL_CERT_FILE=certificate)
+    assert isinstance(await ask_github(f"https://localhost:{port}"), Answer)
+
+
+async def test_each_fault_of_a_certificate_has_its_remedy(environment, certificate, port, tmp_path):
+    assert "unknown authority" in await find_reason(f"https://localhost:{port}")
+    environment["SSL_CERT_FILE"] = certificate
+    assert "for another host" in await find_reason(f"https://127.0.0.1:{port}")
+    expired = environment["SSL_CERT_FILE"] = str(write_certificate(tmp_path / "old.pem", days=-1))
+    assert "no authority in SSL_CERT_FILE" in await find_reason(f"https://localhost:{port}")
+    with serve_tls(expired) as other_port:
+        assert "check this machine's date" in await find_reason(f"https://localhost:{other_port}")
+
+
+async def test_failed_handshakes_do_not_fill_the_pool(environment, port):
+    with serve_connect_proxy(port) as proxy:
+        environment["HTTPS_PROXY"] = f"127.0.0.1:{proxy}"
+        async with create_client(API) as client:
+            client._transport._pool._max_connections = 2
+            for _ in range(3):
+                with pytest.raises(ConnectionBlocked, match="unknown authority"):
+                    await client.get(API)
+
+
+async def test_windows_and_macos_ask_their_own_store(monkeypatch, certificate, port):
+    monkeypatch.setattr(authorities, "SYSTEM_VERIFIES", True)
+    monkeypatch.setattr(
+        authorities, "_load_system_store", authorities._load_system_store.__wrapped__
+    )
+    assert isinstance(authorities.load_authorities(), truststore.SSLContext)
+    assert "unknown authority" in await find_reason(f"https://localhost:{port}")
+    monkeypatch.setattr(ssl.SSLContext, "set_default_verify_paths", trust(certificate))
+    assert isinstance(await ask_github(f"https://localhost:{port}"), Answer)
+
+
+def trust(certificate):
+    return lambda context: context.load_verify_locations(certificate)
+
+
+def test_a_file_without_certificates_is_refused(environment, certificate, tmp_path):
+    environment["SSL_CERT_FILE"] = str(tmp_path / "missing.pem")
+    with pytest.raises(Misconfigured, match=r"SSL_CERT_FILE: cannot read .*missing\.pem"):
+        create_client(API)
+    Path(certificate).write_text(Path(certificate).read_text(), "utf-16")
+    environment["SSL_CERT_FILE"] = certificate
+    with pytest.raises(Misconfigured, match="not UTF-16"):
+        create_client(API)
+
+
+@pytest.mark.usefixtures("locked_proxy")
+async def test_logs_the_model_and_events_name_the_proxy():
+    assert "(407)" in (await download_log("/log", httpx.URL(API))).reason
+    assert "(407)" in await find_model_fault(Model("openai/small", base_url=API), {})
+    client = Client(Address(API, "token"))
+    with pytest.raises(Unreachable, match=r"\(407\)"):
+        await client.post(b"{}", {})
+    await client.aclose()
+
+
+@pytest.mark.usefixtures("locked_proxy")
+@pytest.mark.parametrize("service", [Service.ARXIV, Service.CROSSREF])
+@pytest.mark.long
+def test_research_names_the_proxy(service):
+    with pytest.raises(ServiceUnavailable, match=r"\(407\)"):
+        fetch(Query(service, title="Paxos made simple"), ResearchSettings(arxiv=API, crossref=API))
+
+
+@pytest.mark.usefixtures("locked_proxy")
+def test_scan_and_doctor_have_the_remedy(tmp_path, capsys, monkeypatch):
+    monkeypatch.setattr("bot.cli.scan.github.PAUSES", ())
+    variables = {"ECOS_GITHUB_API_URL": API, "ECOS_DATA_DIR": str(tmp_path), "GH_TOKEN": "token"}
+    assert main(["scan", "acme"], variables) == 1
+    assert f"No answer from {HOST}: the proxy in HTTPS_PROXY wants" in capsys.readouterr().err
+    assert main(["doctor"], variables) == 1
+    assert f"network: {HOST} cannot be reached: the proxy in" in capsys.readouterr().out
+
+
+@pytest.mark.long
+async def test_git_gets_the_authority_and_has_remedies(environment, certificate, port, tmp_path):
+    async def list_branches(**variables):
+        git = Git.of_user({"PATH": environment["PATH"], "HOME": str(tmp_path), **variables})
+        await git("ls-remote", f"https://localhost:{port}/api.git")
+
+    with pytest.raises(GitFailed, match="git has its own list of authorities"):
+        await list_branches()
+    await list_branches(SSL_CERT_FILE=certificate)
+    with serve_connect_proxy(port, "a:b") as proxy, pytest.raises(GitFailed, match="wants a pass"):
+        await list_branches(HTTPS_PROXY=f"127.0.0.1:{proxy}")
+
+
+def test_a_library_gets_the_same_proxies(environment, certificate, port):
+    with serve_socks_proxy(port) as proxy:
+        environment.update(all_proxy=f"socks://127.0.0.1:{proxy}", HTTP_PROXY="socks4://unused")
+        environment["SSL_CERT_FILE"] = certificate
+        configure_libraries(API)
+        assert httpx.get(API).is_success
+    configure_libraries(f"https://localhost:{port}")
+    assert httpx.get(f"https://localhost:{port}").is_success
+
+
+def test_other_clients_are_only_for_this_machine_or_a_group():
+    root = Path(authorities.__file__).parents[2]
+    own_client = re.compile(r"httpx\.(?:(?:Async)?(?:Client|HTTPTransport)|get|post)\(")
+    files = {path: path.read_text("utf-8") for path in root.rglob("*.py")}
+    makers = {
+        path.relative_to(root).as_posix()
+        for path, source in files.items()
+        if own_client.search(source) and "bot.system.network.clients" not in source
+    }
+    assert makers == {
+        "system/network/clients.py",
+        "cli/client/loopback.py",
+        "cli/orchestrate/supervisor.py",
+        "cluster/etcd/gateway.py",
+        "lab/sandbox/shell.py",
+    }
