@@ -220,7 +220,7 @@ class Bot:
             adapters.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
         )
         self._ports = replace(self._ports, machine=machine, as_user=settings.user is not None)
-        self._ports = replace(self._ports, pages=settings.pages)
+        self._ports = replace(self._ports, pages=settings.pages, lookout=self._attribution.lookout)
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.webhook)
         if (research := settings.research) is not None:

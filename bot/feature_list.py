@@ -27,6 +27,7 @@ from bot.features.polling.feature import POLLING
 from bot.features.readers.feature import READERS
 from bot.features.rollup.feature import ROLLUP
 from bot.features.sessions.feature import SHARING
+from bot.features.standing_back.feature import STANDING_BACK
 from bot.features.suggestions.feature import SUGGESTIONS
 from bot.features.undo.feature import UNDO
 from bot.orchestrator.feature import Feature, register
@@ -59,6 +60,7 @@ FEATURES: tuple[Feature, ...] = (
     FOLDING,
     POLLING,
     READERS,
+    STANDING_BACK,
 )
 
 

@@ -110,6 +110,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
     "Running the bot": (
         Entry("setup", "Make the GitHub App", "--org acme", "new_app"),
         Entry("adopt", "Let ecos write roll-ups, labels and checks", "", COMMENT),
+        Entry("takeover", "Go on here, not in another installation", "", "admin"),
         Entry("leave", "Remove what ecos put on GitHub", "", "admin"),
         Entry("config", "Check a configuration file", "check ecosystem.yml", "admin"),
         Entry("backup", "Copy the ledger", "backup.sqlite", "admin.log"),

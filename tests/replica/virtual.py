@@ -237,6 +237,7 @@ class Life:
             ports = Ports(self._clock, harness.history, self, github, self, harness.warnings.append)
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
             ports = replace(ports, as_user=token is not None, attributed=attribution.webhook)
+            ports = replace(ports, lookout=attribution.lookout)
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
             self.replica.recover()

@@ -34,6 +34,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
 from bot.state.backlog import WaitKind
+from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.system.terminal import renamed
@@ -205,7 +206,9 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
 def _service(state: State, report: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:
     """Those whom the log names are served only if GitHub lists them too."""
     nobody = unserved(state, report)
-    if nobody is not None:
+    if stands_back(state):
+        yield wrong("service", f"it stands back: {STANDS_BACK}")
+    elif nobody is not None:
         say = warn if report.get("surveyed") is False else wrong
         yield say("service", f"nobody is served: {nobody}")
     elif report.get("running") and has_token(state, report):

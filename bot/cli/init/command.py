@@ -9,12 +9,13 @@ from typing import Any
 
 import click
 
-from bot.cli.client.ledger import opened_or_empty
+from bot.cli.client.ledger import is_served_as_user, opened_or_empty
 from bot.cli.client.targets import Target, target_of
 from bot.cli.init import files
 from bot.cli.init.files import Answers
 from bot.cli.init.masters import ALL, NONE, Plans
 from bot.cli.init.options import Options, list_options
+from bot.cli.init.other_writer import warn_of_other_writer
 from bot.cli.init.preview import Preview, preview
 from bot.cli.init.privacy import explain_privacy, list_organizations
 from bot.cli.output.formatting import counted, show, show_result, wants_json
@@ -90,7 +91,8 @@ def set_up(terminal: Terminal, options: Options) -> Outcome:
             )
             writes = preview(session, ledger, answers)
             privacy = [*explain_privacy(session, ledger, answers)]
-    show("\n".join(("", *privacy, *writes.lines(login), "")))
+    others = [] if is_served_as_user(environment) else warn_of_other_writer(reader, session, login)
+    show("\n".join(("", *privacy, *writes.lines(login), *others, "")))
     asks = options.adopt is None and not options.yes
     adopt = click.confirm("Adopt ecos now?", err=wants_json()) if asks else options.adopt
     answers = replace(answers, adopted=bool(adopt))
@@ -101,7 +103,7 @@ def set_up(terminal: Terminal, options: Options) -> Outcome:
     result = (
         _result(answers, session, plans, writes)
         | paths
-        | {"warnings": warnings, "privacy": privacy}
+        | {"warnings": warnings, "privacy": privacy, "other_installations": others}
     )
     return Outcome(answers, file, warnings, result)
 

@@ -56,7 +56,7 @@ class Reader:
         """Whose token it is. Raises Outage."""
 
         async def ask() -> str | None:
-            async with self._github() as github:
+            async with self.connect() as github:
                 return await Repositories(github).login()
 
         return asyncio.run(ask())
@@ -89,15 +89,17 @@ class Reader:
             yield ledger
 
     @asynccontextmanager
-    async def _github(self) -> AsyncIterator[ReadOnly]:
+    async def connect(self, *, attributed: bool = True) -> AsyncIterator[ReadOnly]:
+        """``attributed``: what any ecos wrote with a user's token is shown as a bot's."""
         api = self.settings.github_api_url
         async with HttpGitHub(api, self.token, timeout=TIMEOUT) as client:
-            yield ReadOnly(Attributed(client, Attribution()), api, self.source)
+            github = Attributed(client, Attribution()) if attributed else client
+            yield ReadOnly(github, api, self.source)
 
     async def _scan(
         self, folder: Path, targets: Sequence[Target], wanted: Callable[[Found], bool]
     ) -> Session:
-        async with self._github() as github:
+        async with self.connect() as github:
             session = Session(
                 replace(self.settings, data_dir=folder), github, wanted, self.reads_collaborators
             )

@@ -15,7 +15,15 @@ from bot.dashboard.plan import Plan
 from bot.dashboard.signals import draft_row, drafts, entry_row, signal_row
 from bot.dashboard.starting.first_steps import add_buttons, find_first_steps
 from bot.dashboard.translation import message
-from bot.features.awareness.needs import Entry, Wait, find_needs, is_stopped, list_advice, shorten
+from bot.features.awareness.needs import (
+    Entry,
+    Wait,
+    describe,
+    find_needs,
+    is_stopped,
+    list_advice,
+    shorten,
+)
 from bot.features.awareness.ranking import brief, signals, waiting_for_people
 from bot.features.awareness.signal import NEEDS, Concern, Signal
 from bot.features.checks.plan_order import Step, order_of
@@ -37,6 +45,7 @@ GROUPS: dict[str, str] = {
     Concern.QUESTION: "questions",
     Concern.NOT_PLANNED: "questions",
     Concern.DROPPED: "dropped",
+    Wait.STANDS_BACK: "stands_back",
     Wait.PAUSED: "profiles",
     Wait.STOPPED: "stopped",
     Wait.REVIEW: "reviews",
@@ -139,6 +148,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     ]
     return {
         "attention": [entry_row(entry, viewer, more) for entry, more in lines],
+        "stands_back": _describe_standing_back(entries, viewer),
         **needs(viewer, entries),
         "advice": [signal_row(line.signal, viewer, line.more) for line in advice],
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
@@ -146,6 +156,14 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
         "masters": rows,
         "first_steps": find_first_steps(viewer),
     }
+
+
+def _describe_standing_back(entries: Sequence[Entry], viewer: Viewer) -> str | None:
+    audience = viewer.audience
+    for entry in entries:
+        if entry.rule is Wait.STANDS_BACK:
+            return describe(entry, audience, language=audience.state.policy.language)
+    return None
 
 
 def _listed(rows: Sequence[object], total: int) -> Data:

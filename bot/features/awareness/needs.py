@@ -20,6 +20,7 @@ from bot.state.feature_tables.agents import agent_named
 from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.repairs import repair_of
+from bot.state.feature_tables.standing_back import stands_back
 from bot.state.model import State
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Instant, IssueId, Language
@@ -29,6 +30,7 @@ from bot.work.status import is_workable
 class Wait(StrEnum):
     """The needs that are no signals. They cannot be silenced, and are in no digest."""
 
+    STANDS_BACK = "stands-back"
     PAUSED = "paused"
     STOPPED = "stopped"
     REVIEW = "review"
@@ -40,7 +42,7 @@ class Entry:
     """A need, or a signal that is worth a look.
 
     ``key`` stays the same while the cause lasts. ``name``: of the paused profile, or of the proposed draft.
-    A paused profile has no ``item`` and no ``since``.
+    A paused profile, and an installation that stands back, have no ``item`` and no ``since``.
     """
 
     key: str
@@ -64,6 +66,8 @@ def find_needs(
     needed = [signal for signal in found if signal.rule in NEEDS]
     entries = [_wrap_signal(signal, work) for signal in needed]
     if within is None:
+        if stands_back(state):
+            entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
         entries += _find_paused_profiles(work)
         pulls = {item.id for item in work.model.all_open if item.is_open_pull}
     else:
@@ -109,7 +113,9 @@ def describe(
     if entry.signal:
         return sentence(entry.signal, audience, more, language)
     say, state = TEXTS[language or audience.language], audience.state
-    if entry.item is None:
+    if entry.rule is Wait.STANDS_BACK:
+        text = say.stands_back()
+    elif entry.item is None:
         budget = budget_of(entry.name, state, audience.now or state.recorded_at)
         limit = None if budget.pause else budget.spent_limit
         text = say.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))

@@ -12,7 +12,9 @@ from bot.github.changes import IssueEvent, Json
 from bot.github.objects import Account, Id, Shape, instant, parse
 from bot.github.own.authorship import Authorship, Deed, Text, Writer
 from bot.github.own.deeds import Deeds, edited, split
+from bot.github.own.lookout import Lookout, Sighting
 from bot.github.own.seal import SIGN, seal_in
+from bot.github.own.writer_mark import WRITER_SIGN, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import Reaction
 from bot.record.observed import STAND_IN
 from bot.text.section import without_sections
@@ -41,6 +43,11 @@ class _Text(Shape):
     closed_at: datetime | None = None
 
 
+class _Marked(_Text, kw_only=True):
+    node_id: str
+    updated_at: datetime
+
+
 class _Editor(Shape, rename="camel"):
     database_id: UserId
 
@@ -60,6 +67,7 @@ class Attribution:
     def __init__(self, authorship: Authorship | None = None) -> None:
         self.authorship = authorship or Authorship()
         self.deeds = Deeds(self.authorship.repository)
+        self.lookout = Lookout()
         self.user: UserId | None = None
         self.inherited: dict[str, Instant] = {}
 
@@ -81,7 +89,8 @@ class Attribution:
     def webhook(self, payload: bytes) -> bytes:
         """An App gets the texts that were written with a token, too."""
         journal = self.authorship.journal
-        if not (journal and journal.users) and SIGN.encode() not in payload:
+        is_marked = SIGN.encode() in payload or WRITER_SIGN.encode() in payload
+        if not (journal and journal.users) and not is_marked:
             return payload
         try:
             event = json.loads(payload)
@@ -97,7 +106,26 @@ class Attribution:
             return self._event(shown)
         if path.endswith("/reactions"):
             return self._reaction(path, shown)
-        return self._text(shown) | self._closing(shown)
+        changes = self._text(shown) | self._closing(shown)
+        return changes | self._take_writer_mark(shown, changes.get("body", shown.get("body")))
+
+    def _take_writer_mark(self, shown: Json, body: object) -> Json:
+        """Remove the mark from a comment of ecos's account, and show it to the lookout. No other code sees it."""
+        if not isinstance(body, str) or WRITER_SIGN not in body:
+            return {}
+        comment, item, app = _read(shown, _Marked), item_of(shown), self.authorship.state().app
+        account = self.user or (app.user if app else None)
+        if comment is None or not comment.issue_url or item is None or account is None:
+            return {}
+        author = UserId(comment.user.id)
+        if author != account and not self.authorship.writes_as(author):
+            return {}
+        seal = seal_in(comment.body or "")
+        mark = read_writer_mark(seal.removed() if seal else body, item.repo)
+        if mark is not None:
+            times = instant(comment.created_at), instant(comment.updated_at)
+            self.lookout.see(Sighting(item, comment.node_id, author, account, *times, mark))
+        return {"body": remove_writer_mark(body)}
 
     def _text(self, shown: Json) -> Json:
         """A comment loses its seal, so it reads as an App's. An issue keeps it: ecos writes its body back."""

@@ -9,6 +9,7 @@ from bot.github.own.authorship import Authorship
 from bot.github.own.deeds import split
 from bot.github.own.journal import Journal
 from bot.github.own.seal import sealed
+from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.github.reconcile import date_of
 from bot.github.writes.marker import marker_of, marks_kept
@@ -29,7 +30,8 @@ _USER = Call(None, "GET", "/user")
 class Attributed:
     """Implements ``GitHub``: its answers show a bot as the author of what ecos wrote with a token.
 
-    Such a comment keeps the user's name when an App edits it, so it gets a seal again.
+    Such a comment keeps the user's name when an App edits it, so it gets a seal again. Each comment that is sent
+    gets the mark of this installation.
     """
 
     def __init__(self, github: GitHub, attribution: Attribution) -> None:
@@ -38,9 +40,12 @@ class Attributed:
 
     async def send(self, call: Call) -> Outcome:
         attribution, where = self._attribution, _text_place(call)
+        if where and where[1] != "issues" and (mark := attribution.lookout.make_mark()):
+            call = _add_mark(call, mark, where[0])
         if where and (created := attribution.inherited.get(where[1])) is not None:
             call = _sealed(call, attribution.authorship, created)
         outcome = await self._github.send(call)
+        attribution.lookout.note_date(date_of(outcome))
         try:
             return attributed(call, outcome, self._attribution)
         except Outage as outage:
@@ -140,6 +145,11 @@ class Sealing:
         if self._heard is None or (date := date_of(self._heard[0])) is None:
             return now
         return Instant(date + max(0, now - self._heard[1]))
+
+
+def _add_mark(call: Call, mark: WriterMark, repo: RepoName) -> Call:
+    body = call.body or {}
+    return replace(call, body={**body, "body": add_writer_mark(body["body"], mark, repo)})
 
 
 def _sealed(call: Call, authorship: Authorship, at: Instant) -> Call:

@@ -20,8 +20,8 @@ Native = tuple[str, Place, Place]
 _RELATIONS = {"sub-issue": "sub-issue", "blocker": "blocked-by"}
 _ESCAPE = re.compile(r"\\([!-/:-@\[-`{-~])")
 _MARKER = re.compile(r"<!-- ecos:(reply|links v1|run v1) ([0-9a-f]+) -->")
-_SEAL = re.compile(r"\n\n(?:<sub>[^\n]*</sub> )?<!-- ecos:by [0-9a-f ]+ -->$")
-"""What ecos adds to a text that it posts with a user's token."""
+_SEAL = re.compile(r"(?:\n\n(?:<sub>[^\n]*</sub> )?<!-- ecos:(?:by|writer) [0-9a-f ]+ -->)+$")
+"""What ecos adds after its marker: which installation wrote the text, and the seal for a user's token."""
 
 
 @dataclass(slots=True)

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from bot.commands import command as syntax
 from bot.commands.catalogue import row_of
 from bot.commands.parser import Placed, parse_line
+from bot.commands.row import Group
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
 from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker, submitter
 from bot.orchestrator.inputs.decision import NOTHING, Decision
@@ -25,6 +26,7 @@ from bot.record.inbound import (
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.standing_back import is_left_to_rival
 from bot.vocabulary import Permission
 
 
@@ -61,6 +63,9 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     origin, text, new = heard.incoming.origin, heard.incoming.text, heard.reading.placed
     if not heard.stands:  # a mistake in a text that was edited since needs no answer
         new = tuple(one for one in new if not isinstance(one.command, syntax.Mistake))
+    is_rivals = is_left_to_rival(heard.incoming.at, situation.known)
+    if is_rivals:  # links and claims are followed in silence; a draft would be made twice
+        new = tuple(placed for placed in new if not _is_about_drafts(placed))
     if text is None or not new:
         return NOTHING
     right = situation.right(heard.incoming.by.id, repository.id)
@@ -83,6 +88,8 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
         CommandsHandled(origin, tuple(sorted(digests)), now, not heard.incoming.edited)
     ]
     facts += [fact for one in answers for fact in one.facts]
+    if is_rivals:
+        return Decision(tuple(facts))
     if situation.observed.app.as_user and not right.covers(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
     old = correction.unreact(origin, now, situation.known) if heard.incoming.edited else ()
@@ -105,6 +112,11 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
 
 def _failed(answered: Answer) -> bool:
     return answered.failed or (answered.message is not None and answered.message.failed)
+
+
+def _is_about_drafts(placed: Placed) -> bool:
+    meant = placed.command
+    return not isinstance(meant, syntax.Mistake) and row_of(meant).group is Group.DRAFTS
 
 
 def _acts(placed: Placed) -> bool:

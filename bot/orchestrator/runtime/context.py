@@ -42,6 +42,7 @@ from bot.record.inbound import (
 )
 from bot.record.payload import Erased, Payload, Received
 from bot.record.text import Place, Text
+from bot.state.feature_tables.standing_back import stands_back
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import is_ahead
@@ -95,6 +96,7 @@ class Context:
         self.limits = limits
         self.crews, self.session = ports.crews, ports.session
         self.warn, self.library, self.as_user = ports.warn, ports.library, ports.as_user
+        self.lookout = ports.lookout
         self.fence: Fence | None = None
         self.since = Instant(0)
         self.inbounds: dict[str, Inbound] = {}
@@ -364,6 +366,8 @@ class Context:
             await self._ports.log.confirm(self.fence)
         except NotCommitted as refusal:
             return str(refusal)
+        if self.lookout.unchecked or stands_back(self.state):
+            return "another installation of ecos seems to write too"
         return None
 
     async def _lapsed(self, asked: Instant) -> str | None:

@@ -8,6 +8,7 @@ import structlog
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.frozen import dataclass, field
+from bot.github.own.lookout import Lookout
 from bot.github.port import GitHub
 from bot.log.history import Reading
 from bot.log.port import Log
@@ -36,7 +37,7 @@ class Ports:
     ``session`` reads a session with its document, and may raise Outage. Without it, only the log has notes.
     ``machine``: the machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept.
     ``as_user``: ``github`` has a user's token. ``attributed`` does to a webhook what ``Attributed`` does to an answer.
-    ``pages``: the address of GitHub's web pages.
+    ``pages``: the address of GitHub's web pages. ``lookout``: the one to which ``github`` shows comments.
     """
 
     now: Callable[[], Instant]
@@ -52,3 +53,4 @@ class Ports:
     as_user: bool = False
     attributed: Callable[[bytes], bytes] = lambda payload: payload
     pages: str = "https://github.com"
+    lookout: Lookout = field(default_factory=Lookout)

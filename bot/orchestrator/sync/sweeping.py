@@ -1,4 +1,4 @@
-"""Requests a check of everything that ecos keeps up to date: after an upgrade, a change of the policy, and an adoption.
+"""Requests a check of all that ecos keeps up to date: after an upgrade, a new policy, an adoption or a take-over.
 
 Pure. Each piece is an inbound whose cause names the entry that led to it, so proposing it is idempotent. It is proposed
 at the start of each term, since the last leader may have stopped too early.
@@ -11,6 +11,7 @@ from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.inbound import SweepDue
 from bot.state import keys, repo_settings
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.standing_back import find_take_over
 from bot.state.model import State
 from bot.state.native import MIRRORED
 from bot.state.repo_settings import level_of
@@ -27,6 +28,8 @@ def sweeps(state: State) -> Iterator[tuple[str, SweepDue]]:
     allowed = adoption.last_change(state)
     if allowed is not None:
         reasons.append(f"adopted:{allowed}")
+    if took_over := find_take_over(state).index:
+        reasons.append(f"took-over:{took_over}")
     for reason in reasons:
         for at in range(0, len(items), CHUNK):
             yield f"{reason}:{at // CHUNK}", SweepDue(tuple(items[at : at + CHUNK]))

@@ -124,6 +124,30 @@ async def test_from_nothing_to_a_roll_up(tmp_path: Path) -> None:
             await shown(anna, "/repos/anna/api/issues/1/sub_issues", "Endpoint", bot)
 
 
+async def test_a_second_installation_is_warned_and_one_stands_back(tmp_path: Path) -> None:
+    desk = {"ECOS_DATA_DIR": str(tmp_path / "desk")}
+    async with github(tmp_path) as (anna, variables):
+        assert "another installation" not in (await ecos(variables, "init", "--yes"))[1]
+        async with serving(variables | {"ECOS_PORT": "0"}, None, "--poll") as first:
+            await shown(anna, COMMENTS, "0 of 3 done", first)
+            assert "Nothing to do" in (await ecos({}, "takeover"))[1]
+            file = ("--file", str(tmp_path / "desk.yml"))
+            _, out, _ = await ecos(variables | desk, "init", "--yes", *file)
+            assert "another installation of ecos wrote as @anna in anna/api#1" in out
+
+            async with serving(variables | desk | {"ECOS_PORT": "0"}, None, "--poll") as second:
+                while "ecos takeover" not in (await ecos({}, "brief"))[1]:
+                    await anna.post(COMMENTS, json={"body": "/ecos status"})
+                    await asyncio.sleep(10)
+                code, out, _ = await ecos(variables, "doctor")
+                assert (code, "ecos takeover" in out) == (1, True)
+
+                assert "This installation goes on" in (await ecos({}, "takeover"))[1]
+                while "ecos takeover" not in (await ecos(desk, "brief"))[1]:
+                    assert second.process.returncode is None
+                assert "ecos takeover" not in (await ecos({}, "brief"))[1]
+
+
 async def test_the_folder_goes_on_into_an_app_without_a_webhook(tmp_path: Path) -> None:
     async with github(tmp_path) as (anna, variables), httpx.AsyncClient(trust_env=False) as browser:
         assert (await ecos(variables, "init", "--yes", "--adopt"))[0] == 0

@@ -40,6 +40,7 @@ from bot.messaging.tokens import Grants
 from bot.state.feature_tables.claims import TERMINAL, Claim, closed_instead, deciding_pull
 from bot.state.feature_tables.holds import excess_releases, last_question
 from bot.state.feature_tables.repairs import causes, flaws
+from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
@@ -101,6 +102,8 @@ class ClaimTools:
     async def _take(
         self, caller: Caller, item: IssueId, lasting: Duration | None, token: Index | None = None
     ) -> Outcome | WorkRefused:
+        if stands_back(caller.state):
+            raise UserMistake(STANDS_BACK)
         others = [one for one, claim in caller.claims().items() if claim.until]
         of_agent = claims_of(caller.holder.agent, caller.state).values()
         if caller.holder != TERMINAL and sum(bool(one.until) for one in of_agent) >= MOST_CLAIMS:

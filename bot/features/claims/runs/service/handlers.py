@@ -42,6 +42,7 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.claims import Holder, deciding_pull
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.run_requests import RunRequest
+from bot.state.feature_tables.standing_back import stands_back
 from bot.state.visibility import may_know
 from bot.vocabulary import Index, IssueId
 from bot.work.reasons import Status
@@ -271,6 +272,8 @@ def _is_news(old: Booking, new: Booking) -> bool:
 def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
     """Why the attempt cannot go on, through no failure of its agent."""
     item, state = booking.item, caller.state
+    if stands_back(state):
+        return Ending.STOPPED, "another installation of ecos goes on"
     if item.repo not in caller.works or not is_workable(item, state):
         return Ending.STOPPED, "the issue is closed or gone"
     if need_of(item, state) is Need.STOPPED:

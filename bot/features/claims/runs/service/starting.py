@@ -40,6 +40,7 @@ from bot.state.feature_tables.attempts import (
     account_of,
 )
 from bot.state.feature_tables.claims import deciding_pull
+from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
 from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.repo_settings import settings_for
@@ -80,6 +81,8 @@ class Starter:
     async def _why_nothing(
         self, caller: Caller, asked: types.Next, *, is_preview: bool = False
     ) -> tuple[str, str]:
+        if stands_back(caller.state):
+            return "stands-back", f"No work is started: {STANDS_BACK}."
         choice = self._choice(caller, asked, is_preview=is_preview)
         why = choice.why_nothing()
         for repo, author in choice.outsiders.items():
@@ -185,6 +188,7 @@ class Starter:
         item, profile, now = booking.item, caller.holder.agent, caller.ports.now()
         pull = deciding_pull(item, caller.state)
         held = claim_of(booking, caller.state) and item.repo in caller.works
+        held = held and not stands_back(caller.state)
         if held and ((pull and not booking.turn) or await self._vouched(caller, item)):
             branch = await branch_of(caller, pull.id) if pull else None
             job = await self._describe_job(caller, item, pull.id if pull else None, branch)
@@ -200,6 +204,8 @@ class Starter:
         return None
 
     async def _start(self, caller: Caller, asked: types.Next) -> types.Job | None:
+        if stands_back(caller.state):
+            return None
         profile = caller.holder.agent
         tried = self._list_postponed(caller)
         if self._may_start(caller, asked):
@@ -293,7 +299,8 @@ class Starter:
         state, now, jobs = caller.state.branch(), caller.ports.now(), list[types.Job]()
         tried = self._list_postponed(caller)
         while len(jobs) < self._slots(caller, asked):
-            if (item := self._choice(caller, asked, is_preview=True).best(tried)) is None:
+            item = self._choice(caller, asked, is_preview=True).best(tried)
+            if item is None or stands_back(state):
                 if jobs:
                     break
                 _, message = await self._why_nothing(caller, asked, is_preview=True)

@@ -1,0 +1,30 @@
+"""``ecos takeover``: makes an installation that stands back the one that writes."""
+
+from collections.abc import Mapping
+
+import click
+
+from bot.cli.client.remote import as_operator
+from bot.cli.output.formatting import show_result
+from bot.cli.terminal import json_option, pass_settings
+from bot.features.standing_back.operations import TAKE_OVER
+from bot.messaging.jsonrpc import Nothing
+
+TOOK_OVER = (
+    "This installation goes on. It says so in a comment, and the other one stands back when it reads that.\n"
+    "Commands from before now get no answer here: write again those that have none."
+)
+NOTHING_TO_DO = "Nothing to do: this installation does not stand back."
+
+
+@click.command("takeover")
+@json_option()
+@pass_settings
+def takeover_command(environment: Mapping[str, str]) -> None:
+    """Go on with this installation, which stands back since another one writes with the same account.
+
+    The bot must be running. If the other installation still runs, it stands back in turn.
+    """
+    took_over = as_operator(environment, TAKE_OVER, Nothing())
+    message = TOOK_OVER if took_over else NOTHING_TO_DO
+    show_result({"took_over": took_over, "message": message}, [message])

@@ -1,0 +1,60 @@
+"""Warns if another installation of ecos has recently written with the user's account."""
+
+import asyncio
+from collections.abc import Iterable
+from contextlib import suppress
+
+from bot.cli.scan.running import Reader
+from bot.cli.scan.session import Session
+from bot.errors import Outage
+from bot.github import changes
+from bot.github.objects import instant
+from bot.github.own.attribution import text_in
+from bot.orchestrator.say.wording import minute
+from bot.record.snapshots import RepositorySnapshot
+from bot.state.imports import scan_installation
+from bot.system.clock import wall_clock
+from bot.vocabulary import DAY, Instant, IssueRef
+
+RECENT = 7 * DAY
+MOST_REPOSITORIES = 10
+"""The newest comments are read in this many repositories, those that changed last."""
+
+
+def warn_of_other_writer(reader: Reader, session: Session, login: str) -> list[str]:
+    """Return the warning, if there is one. The scan cannot tell: it skips the comments that it has read before."""
+    writes = asyncio.run(_find_writes(reader, _list_busy_repositories(session), login))
+    at, item = max(writes, key=lambda write: write[0], default=(Instant(0), None))
+    if at < wall_clock() - RECENT:
+        return []
+    warning = (
+        f"Warning: another installation of ecos wrote as @{login} in {item} at {minute(at)}. If it still runs, stop it "
+        "first. Otherwise both may answer a command before one of them stands back."
+    )
+    return [warning]
+
+
+def _list_busy_repositories(session: Session) -> list[RepositorySnapshot]:
+    changed = dict.fromkeys(session.repos, Instant(0))
+    for item in session.state.items.values():
+        if item.id.repo in changed:
+            changed[item.id.repo] = max(changed[item.id.repo], item.updated_at)
+    busiest = sorted(changed, key=changed.__getitem__, reverse=True)[:MOST_REPOSITORIES]
+    return [session.state.repositories[repo].snapshot for repo in busiest]
+
+
+async def _find_writes(
+    reader: Reader, repositories: Iterable[RepositorySnapshot], login: str
+) -> list[tuple[Instant, IssueRef]]:
+    """Find when and where ``login`` has sealed comments. An outage only shortens the list."""
+    writes = []
+    async with reader.connect(attributed=False) as github:
+        with suppress(Outage):
+            for repo in repositories:
+                call = changes.COMMENTS.call(scan_installation(repo.owner), repo.name)
+                answer = await github.send(call)
+                for comment in changes.COMMENTS.page(answer):
+                    text, author = text_in(comment.json), comment.json.get("user") or {}
+                    if text and text.seal and text.seal.intact and author.get("login") == login:
+                        writes.append((instant(comment.read.updated_at), text.item))
+    return writes

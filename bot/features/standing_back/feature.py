@@ -1,0 +1,17 @@
+"""What this feature adds to the tables of the core."""
+
+from bot.features.standing_back.facts import FOLDS
+from bot.features.standing_back.rules import stand_back, take_over
+from bot.features.standing_back.texts import SENTENCES, WORDING
+from bot.features.standing_back.worker import RivalWatcher
+from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.standing_back import RIVAL, TAKE_OVER
+
+STANDING_BACK = Feature(
+    folds=FOLDS,
+    tables=(RIVAL, TAKE_OVER),
+    wordings=(WORDING,),
+    sentences=SENTENCES,
+    rules=(stand_back, take_over),
+    works=(RivalWatcher,),
+)

@@ -1,0 +1,30 @@
+"""Decides that this installation stands back, or takes over."""
+
+from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverAsked, TookOver
+from bot.features.standing_back.texts import TakeOverAnnounced
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import Reply
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import Inbound
+from bot.state.feature_tables.standing_back import find_rival, find_take_over
+from bot.vocabulary import Instant
+
+
+def stand_back(inbound: Inbound, situation: Situation) -> Decision:
+    """Stand back, unless this installation has taken over since the other one was seen."""
+    if not isinstance(inbound, RivalSeen) or inbound.took_over < find_take_over(situation.known).at:
+        return NOTHING
+    return Decision((StoodBack(inbound.item, inbound.took_over),))
+
+
+def take_over(inbound: Inbound, situation: Situation) -> Decision:
+    """Take over, and say so in a comment: its mark makes the other installation stand back."""
+    if not isinstance(inbound, TakeOverAsked):
+        return NOTHING
+    answered, rival = OperatorAnswered(()), find_rival(situation.known)
+    if rival is None:
+        return Decision((answered,))
+    this_second = situation.now - situation.now % 1_000  # as GitHub dates a command
+    at = Instant(max(this_second, rival.took_over + 1))
+    return Decision((TookOver(at), answered), (Reply(inbound.item, (TakeOverAnnounced(),)),))

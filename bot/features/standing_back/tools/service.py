@@ -1,0 +1,15 @@
+"""Puts the operator's request to take over into the log."""
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.features.standing_back.facts import TakeOverAsked
+from bot.messaging.jsonrpc import Nothing
+from bot.state.feature_tables.standing_back import find_rival
+
+
+async def ask_to_take_over(calls: Calls, caller: Caller, _: Nothing) -> bool:
+    """Take over, and return whether this installation stood back. Raises Outage."""
+    rival = find_rival(caller.state)
+    if rival is not None:
+        await calls.decide(TakeOverAsked(rival.item))
+    return rival is not None

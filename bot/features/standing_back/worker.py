@@ -1,0 +1,86 @@
+"""Checks each comment that the lookout has found, and logs it if this account wrote it."""
+
+from bot.errors import Outage
+from bot.features.standing_back.facts import RivalSeen, StoodBack, TookOver
+from bot.github import changes
+from bot.github.own.lookout import Identity, Sighting
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.orchestrator.sync.sweeping import sweeps
+from bot.record.payload import Decided, Received
+from bot.state.feature_tables.standing_back import STANDS_BACK, find_take_over, stands_back
+from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, UserId
+
+SAME_EDIT = Duration(1_000)
+"""GitHub's two APIs may date one edit this far apart."""
+
+
+class RivalWatcher(FeatureWorker):
+    """It needs polling, so the executor of a PBFT group has none."""
+
+    async def run(self) -> None:
+        context, lookout = self._context, self._context.lookout
+        if context.limits.polling is None:
+            return
+        if stands_back(context.state):
+            context.warn(STANDS_BACK)
+        sighted = Signal(context.scheduler)
+        lookout.begin(self._draw_identity(), sighted.set)
+        failures = 0
+        while True:
+            while not lookout.unchecked:
+                await sighted.wait()
+            sighting = next(iter(lookout.unchecked.values()))
+            try:
+                await self._check(sighting)
+            except Outage as outage:
+                work = "checking a comment of another installation"
+                await context.rest(context.put_off(work, str(outage), failures))
+                failures += 1
+            else:
+                lookout.finish(sighting)
+                failures = 0
+
+    def decided(self, decided: Decided) -> None:
+        context = self._context
+        if any(isinstance(fact, StoodBack) for fact in decided.facts):
+            context.warn(STANDS_BACK)
+        if any(isinstance(fact, TookOver) for fact in decided.facts):
+            context.warn("this installation has taken over")
+            for cause, sweep in sweeps(context.state):
+                context.scheduler.start(context.propose(Received(sweep), cause))
+
+    def _draw_identity(self) -> Identity:
+        context = self._context
+        first = context.history.entry(Index(1))
+        return Identity(
+            took_over=lambda: find_take_over(context.state).at,
+            lot=int.from_bytes(self._around.salt()[-4:]),
+            founded=first.entry.recorded_at if first else Instant(0),
+        )
+
+    async def _check(self, sighting: Sighting) -> None:
+        """Raises Outage."""
+        context = self._context
+        home = context.state.meant(sighting.item.repo)
+        if home is None or home.installation is None or stands_back(context.state):
+            return
+        if await self._find_last_writer(sighting, home.installation) != sighting.account:
+            return
+        item = IssueId(home.snapshot.id, sighting.item.number)
+        cause = f"rival:{context.state.applied}"
+        await context.propose(Received(RivalSeen(item, sighting.mark.took_over)), cause)
+        await context.decided(cause)
+
+    async def _find_last_writer(self, sighting: Sighting, access: InstallationId) -> UserId | None:
+        """Ask who wrote the text that was seen: collaborators can edit anybody's comments. Raises Outage."""
+        answer = await self._context.send(changes.editors_call(access, [sighting.node]))
+        edits = changes.read_editors(answer)
+        if sighting.node not in edits:
+            return sighting.author if sighting.updated == sighting.created else None
+        edit = edits[sighting.node]
+        if edit is None:
+            return sighting.author
+        if edit.by is None or edit.at > sighting.updated + SAME_EDIT:
+            return None
+        return UserId(edit.by["id"])

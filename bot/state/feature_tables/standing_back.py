@@ -1,0 +1,49 @@
+"""Whether this installation leaves GitHub to another one. ``features/standing_back`` writes these tables."""
+
+from bot.frozen import dataclass
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Index, Instant, IssueId
+
+STANDS_BACK = (
+    "another installation of ecos writes with the same account, so this one writes nothing on GitHub and gives "
+    "no work to agents; to go on here instead, run `ecos takeover`"
+)
+ROW = "installation"
+"""The only key of both tables."""
+
+
+@dataclass(frozen=True, slots=True)
+class Rival:
+    """The installation that goes on: where it was seen, and when it had taken over, or 0."""
+
+    item: IssueId
+    took_over: Instant
+
+
+@dataclass(frozen=True, slots=True)
+class TakeOver:
+    at: Instant
+    index: Index
+
+
+RIVAL = FeatureTable("rival", str, Rival, whole=True)
+TAKE_OVER = FeatureTable("take-over", str, TakeOver, whole=True)
+
+
+def find_rival(state: State) -> Rival | None:
+    return RIVAL.of(state).get(ROW)
+
+
+def stands_back(state: State) -> bool:
+    return find_rival(state) is not None
+
+
+def find_take_over(state: State) -> TakeOver:
+    """Find the last take-over of this installation. Without one, its time and index are 0."""
+    return TAKE_OVER.of(state).get(ROW) or TakeOver(Instant(0), Index(0))
+
+
+def is_left_to_rival(written: Instant, state: State) -> bool:
+    """Tell whether another installation answers what was ``written`` then."""
+    return stands_back(state) or written < find_take_over(state).at

@@ -1,0 +1,67 @@
+"""Several installations that poll one GitHub, on one virtual clock."""
+
+from dataclasses import replace
+from itertools import count
+
+from bot.features.standing_back.facts import TakeOverAsked
+from bot.github.own.journal import SCHEMA
+from bot.log.history import Change
+from bot.messaging.database import Database
+from bot.record.payload import Received
+from bot.state.feature_tables.standing_back import find_rival, stands_back
+from bot.vocabulary import Index
+from tests.features.polling.harness import ROUND, PollingHarness
+from tests.replica.virtual import VirtualReplica
+
+
+class Installation(PollingHarness):
+    """It has just started beside ``first``, with a new data folder or with a ``copied`` one."""
+
+    def __init__(self, first, *, copied=False, as_app=False, policy=None):
+        course = replace(first.course, token=None) if as_app else first.course
+        self._copied = first if copied else None
+        VirtualReplica.__init__(self, first.world, policy or first.policy, course, first.now)
+
+    def _live(self):
+        if not self.effects:
+            self.dice = count(self.now)
+        if self._copied is not None:
+            self._copy_folder(self._copied)
+            self._copied = None
+        super()._live()
+
+    def _copy_folder(self, first):
+        head = first.history.head().index
+        slots = first.history.slots(Index(0), head)
+        self.history.write(Change(vote=first.history.vote(), slots=slots, commit_to=head))
+        if first.own_writes is not None:
+            self.own_writes = Database(None, SCHEMA)
+            for table in ("secret", "users", "accepted", "texts", "deeds"):
+                for row in first.own_writes.run(f"SELECT * FROM {table}"):
+                    marks = ", ".join("?" * len(row))
+                    self.own_writes.run(f"INSERT INTO {table} VALUES ({marks})", *row)
+
+
+def run_together(*awake, duration=ROUND):
+    """Let time pass for these installations. One that was left out before wakes up."""
+    now = max(installation.now for installation in awake)
+    end = now + duration
+    while True:
+        for installation in awake:
+            installation.now = now
+        first = min(awake, key=lambda installation: installation._next_at() or end)
+        if (first._next_at() or end) >= end:
+            break
+        first.step()
+        now = first.now
+    for installation in awake:
+        installation.now = end
+
+
+def take_over(installation):
+    asked = TakeOverAsked(find_rival(installation.state).item)
+    installation.propose(Received(asked), f"call:{installation.now}")
+
+
+def list_writers(*installations):
+    return [each for each in installations if not stands_back(each.state)]

@@ -1,0 +1,218 @@
+"""Of two installations with one account, exactly one goes on."""
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.features.awareness.needs import describe, list_needs
+from bot.features.claims.tools.arguments import Claim
+from bot.features.standing_back.facts import RivalSeen
+from bot.github.own.agent_mark import write_agent_mark
+from bot.github.own.writer_mark import WriterMark, add_writer_mark
+from bot.orchestrator.say.audience import Audience
+from bot.record.clients import Ending
+from bot.record.payload import Received
+from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
+from bot.vocabulary import DAY, RepoName
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.runs.crew import RunHarness
+from tests.features.polling.harness import PollingHarness
+from tests.features.standing_back.harness import (
+    Installation,
+    list_writers,
+    run_together,
+    take_over,
+)
+from tests.replica.harness import ECOSYSTEM, policy, seeded_store
+
+WAZAA = RepoName("gerivdb", "WAZAA")
+PLAN, CHORE = "WAZAA#29", "WAZAA#31"
+long = pytest.mark.long
+KINDS = [
+    pytest.param("anna", True, id="copy"),
+    pytest.param("anna", False, id="new folder", marks=long),
+    pytest.param(None, True, id="copy of an App's", marks=long),
+    pytest.param(None, False, id="new folder of an App", marks=long),
+]
+
+
+def count_answers(*awake, command="/ecos status"):
+    """Anna writes a command."""
+    before = len(awake[0].said(CHORE))
+    awake[0].say("anna", CHORE, command)
+    run_together(*awake)
+    return len(awake[0].said(CHORE)) - before
+
+
+def start_two(user, copied):
+    """Both have had a command, so that they know of each other."""
+    first = PollingHarness(user)
+    second = Installation(first, copied=copied)
+    run_together(first, second)
+    count_answers(first, second)
+    run_together(first, second)
+    return first, second
+
+
+def forge(harness, text="Hello"):
+    mark = WriterMark(harness.now + DAY, harness.now + DAY, 1, 1, harness.now + DAY)
+    return add_writer_mark(text, mark, WAZAA)
+
+
+@pytest.mark.parametrize(("user", "copied"), KINDS)
+def test_one_goes_on_until_the_other_takes_over(user, copied):
+    first, second = start_two(user, copied)
+    assert list_writers(first, second) == [second]
+    assert STANDS_BACK in first.warnings
+    audience = Audience(first.state, first.history.text, "")
+    assert "`ecos takeover`" in describe(list_needs(audience)[0], audience)
+
+    first.die()
+    written = len(first.effects)
+    assert count_answers(first, second, command="/ecos link #29 as part-of") == 1
+    assert not [call for call in first.effects[written:] if getattr(call, "writes", False)]
+
+    answers = first.said(CHORE)
+    take_over(first)
+    run_together(first, second)
+    assert list_writers(first, second) == [first]
+    assert [text for text in first.said(CHORE) if "has taken over" not in text] == answers
+    assert any("#31" in text for text in first.shown(PLAN))
+    assert (CHORE, "part-of", PLAN) in first.links()
+    assert count_answers(first, second) == 1
+
+
+@long
+@pytest.mark.parametrize(("user", "copied"), KINDS)
+def test_a_sleeper_answers_nothing_that_the_other_has_answered(user, copied):
+    first = PollingHarness(user)
+    second = Installation(first, copied=copied).catch_up()
+    assert count_answers(second) == 1
+
+    run_together(first, second)
+
+    assert list_writers(first, second) == [second]
+    assert len(first.said(CHORE)) == 1
+
+
+@long
+@pytest.mark.parametrize(("user", "copied"), KINDS)
+@pytest.mark.parametrize("seconds", [2, 12, 60])
+@pytest.mark.parametrize("restarted", [0, 1])
+def test_a_restart_while_both_write_leaves_one(user, copied, seconds, restarted):
+    first = PollingHarness(user)
+    both = first, Installation(first, copied=copied)
+    first.say("anna", CHORE, "/ecos status")
+    run_together(*both, duration=seconds * 1_000)
+    both[restarted].die()
+    run_together(*both)
+    count_answers(*both)
+    run_together(*both)
+
+    assert len(list_writers(*both)) == 1
+    assert count_answers(*both) == 1
+
+
+@long
+@pytest.mark.parametrize("user", ["anna", None])
+def test_one_that_was_off_at_a_take_over_stands_back_at_its_start(user):
+    first, second = start_two(user, copied=False)
+    take_over(first)
+    run_together(first)
+    assert count_answers(first) == 1
+    answers = first.said(CHORE)
+
+    second.now = first.now
+    second.die()
+    run_together(first, second)
+
+    assert list_writers(first, second) == [first]
+    assert first.said(CHORE) == answers
+
+
+@long
+def test_commands_from_before_a_take_over_stay_silent_if_they_are_read_after_it():
+    first, second = start_two("anna", copied=True)
+    assert count_answers(second) == 1
+    answers = first.said(CHORE)
+
+    first.now = second.now
+    take_over(first)
+    run_together(first, second)
+
+    assert [text for text in first.said(CHORE) if "has taken over" not in text] == answers
+
+
+@long
+def test_a_restore_from_before_its_own_take_over_is_no_conflict():
+    first = PollingHarness("anna")
+    backup = first.history.head().index
+    second = Installation(first)
+    run_together(first, second)
+    count_answers(first, second)
+    take_over(first)
+    run_together(first, second)
+
+    first.restore(backup, first.own_writes)
+
+    assert list_writers(first, second) == [first]
+
+
+@long
+def test_restarts_and_the_move_to_an_app_are_no_conflict():
+    harness = PollingHarness("anna")
+    for user in ("anna", None, None):
+        assert count_answers(harness) == 1
+        harness.restart(user)
+    assert count_answers(harness) == 1
+
+
+@long
+def test_other_accounts_and_other_repositories_are_no_conflict():
+    first = PollingHarness("anna", policy=policy(owners=["gerivdb"], adopted=["gerivdb"]))
+    partner = policy(owners=["partner"], adopted=["partner"], repositories={}, master_issues=[])
+    elsewhere = Installation(first, policy=partner)
+    app = Installation(first, as_app=True, policy=first.policy)
+    run_together(first, elsewhere, app)
+
+    first.say("anna", "partner/Shop#5", "/ecos status")
+    first.say("anna", CHORE, "Depends on partner/Shop#5")
+    assert count_answers(first, elsewhere, app) == 2
+    run_together(first, elsewhere, app)
+
+    assert len(first.said("partner/Shop#5")) == 1
+    assert len(list_writers(first, elsewhere, app)) == 3
+
+
+@pytest.mark.parametrize("user", ["anna", pytest.param(None, marks=long)])
+def test_nobody_else_makes_it_stand_back(user):
+    story = ECOSYSTEM.replace("tom: triage, rita", "tom: write, rita")
+    harness = PollingHarness(user, store=seeded_store(story))
+    count_answers(harness)
+    reply = harness.own_comments(CHORE)[-1]
+    forged = forge(harness)
+    harness.say("tom", CHORE, forged)
+    harness.say("anna", CHORE, reply.body)
+    harness.say("anna", CHORE, "\n".join(f"> {line}" for line in forged.splitlines()))
+    harness.say("anna", CHORE, f"Look at this: {forged}")
+    harness.say("anna", CHORE, forge(harness, write_agent_mark("0a")))
+    harness.say("anna", "FLUENCE#20", forged)
+    harness.edit("tom", reply.id, forged)
+    harness.edit("tom", harness.say("anna", CHORE, "Edited in the same second"), forged)
+    harness.catch_up()
+
+    assert not stands_back(harness.state)
+    assert count_answers(harness) == 1
+
+
+def test_agents_stop_and_get_no_work_and_the_dashboard_says_why():
+    harness = RunHarness(2)
+    job = harness.job()
+    harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
+    harness.settle()
+
+    assert harness.beat(job).stop is Ending.STOPPED
+    refused = harness.next()
+    assert (refused.job, refused.reason) == (None, "stands-back")
+    with pytest.raises(UserMistake, match="ecos takeover"):
+        harness.call("ada", Claim("gerivdb/WAZAA#31"))
+    assert "<code>ecos takeover</code>" in Visitor(harness).html("/")
