@@ -4,7 +4,7 @@ import json
 from collections.abc import Callable
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
@@ -112,6 +112,15 @@ def test_an_edit_that_crossed_is_put_back_or_the_thread_is_told(field: str) -> N
 
 
 deeds = st.sampled_from(("add", "go back", "empty", "approve", "comment"))
+LATE_RESTORE = [
+    ("add", 10),
+    ("empty", 5),
+    ("approve", 0),
+    ("comment", 10),
+    ("add", 8),
+    ("comment", 3),
+]
+"""ecos overwrites two edits, and hears of the first one only after the second."""
 
 
 @settings(max_examples=settings().max_examples // 2)
@@ -120,6 +129,8 @@ deeds = st.sampled_from(("add", "go back", "empty", "approve", "comment"))
     st.sampled_from(sorted(NEWS)),
     st.lists(st.tuples(deeds, st.integers(0, 12)), min_size=2, max_size=6),
 )
+@example("cut off", "lost", LATE_RESTORE)
+@example("right", "lost", LATE_RESTORE)
 def test_what_a_person_wrote_last_stands_or_the_thread_is_told(
     field: str, news: str, course: list[tuple[str, int]]
 ) -> None:

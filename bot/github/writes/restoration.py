@@ -27,16 +27,16 @@ async def restoration(task: Task) -> Result:
     if not isinstance(seen, Success):
         return failure(task, seen)
     action, people = _action(task), with_plain_ends(without_sections(seen.body))
-    stands = people == with_plain_ends(task.over)
+    is_back = people == with_plain_ends(task.restored)
     if action.doubted:
         since = seen.at if task.tries.since is None else task.tries.since
         if seen.at < since + DOUBT:
             why = "a person's edit may be lost; a webhook that tells may still come"
             return Postponed(why, Instant(since + DOUBT), uncertain=False)
-        return await _notify(task) if stands else _already(task)
-    if people == with_plain_ends(task.restored):
+        return _already(task) if is_back else await _notify(task)
+    if is_back:
         return await _notify(task) if action.crossed else _already(task)
-    if not stands:
+    if people != with_plain_ends(task.over):
         return await _notify(task)
     if (wait := too_soon(task, seen.at)) is not None:
         return wait

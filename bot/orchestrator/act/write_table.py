@@ -37,11 +37,13 @@ def restored(task: Task, action: Restore, audience: Audience) -> Task:
     """``task`` with the edit to restore and the notice. No notice in a muted thread, or once a doubt is settled."""
     silent = audience.silent_until(action.item) is not None
     silent |= action.doubted and not edit_conflict.stands(action, audience.state)
+    # An edit that a newer one has superseded may replace only itself, so the thread gets the notice instead.
+    over = action.text if edit_conflict.is_superseded(action, audience.state) else action.over
     return replace(
         task,
         text=None if silent else str(TEXTS[audience.language].edits_crossed()),
         restored="" if action.text is None else audience.words(action.text),
-        over="" if action.over is None else audience.words(action.over),
+        over="" if over is None else audience.words(over),
     )
 
 

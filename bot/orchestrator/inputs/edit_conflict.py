@@ -164,6 +164,13 @@ def stands(restore: Restore, state: State) -> bool:
     return bool(people) and people[-1].text == restore.text
 
 
+def is_superseded(restore: Restore, state: State) -> bool:
+    """Tell whether a person edited the body in a later second than the edit that ``restore`` would put back."""
+    people = [edit for edit in state.bodies.get(restore.item, ()) if not edit.ours]
+    times = [edit.at for edit in people if edit.text == restore.text]
+    return bool(times) and people[-1].at > times[-1]
+
+
 def _words(text: TextId | None, contents: Contents) -> str | None:
     """The text with normalized line ends; ``None`` if it was erased."""
     if text is None:
