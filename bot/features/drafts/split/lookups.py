@@ -45,7 +45,7 @@ from bot.text.plain import plain, shortened
 from bot.text.relations import grammar
 from bot.text.section import without_sections
 from bot.text.tfidf import BODY, Index, terms
-from bot.vocabulary import FactId, InstallationId, IssueId, Permission, RepoId, TextId
+from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
 from bot.work.plan import is_pull, progress
 
 MOST_QUESTIONS = 40
@@ -107,6 +107,17 @@ class Lookups(Passages):
         return self._context.history.text(text) if text else None
 
     async def role(self, user: Actor, repo: RepoId) -> Permission:
+        """Ask until GitHub answers: after a failed call, a maintainer's plan would pass for an outsider's."""
+        context, failures = self._context, 0
+        while True:
+            try:
+                return await self._ask_role(user, repo)
+            except Outage:
+                pause = context.limits.pause(failures)
+                await context.scheduler.sleep_until(Instant(context.now + pause))
+                failures += 1
+
+    async def _ask_role(self, user: Actor, repo: RepoId) -> Permission:
         known = self.state.repositories.get(repo)
         if known is None or known.installation is None:
             return Permission.NONE

@@ -11,7 +11,7 @@ from bot.features.claims.barriers import policy_barrier
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.served import moves
-from bot.lab.sandbox import acts
+from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.draft import CrewFault, Engine
@@ -76,6 +76,21 @@ def proposed(plan: str = PLAN, rules: Policy = POLICY) -> World:
     world.rewrite("anna", HERE, plan)
     world.tell("/ecos split", by="tom")
     return world
+
+
+def test_a_proposal_is_the_same_if_github_fails_to_tell_the_right_of_the_plans_author() -> None:
+    world = World()
+    plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
+    world.flow()
+    failing = faults.Rule(faults.Status(502), "GET", "/anna/permission", times=2)
+    world.world.faults = faults.FaultPlan(rules=(failing,))
+
+    world.say("tom", plan, "/ecos split")
+    world.wait(Duration(10_000)).flow()
+
+    proposal = world.said(plan)[-1]
+    assert "N1 `Load tests`" in proposal
+    assert "approve-text" not in proposal
 
 
 def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue() -> None:
