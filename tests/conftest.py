@@ -4,6 +4,7 @@ It must never hide a failure: no retries, no sleeps, no tight time limits.
 """
 
 import os
+import secrets
 import signal
 import socket
 import sys
@@ -38,10 +39,12 @@ from tests.pauses import shorten_pauses_of_uvicorn
 CONFORMANCE = "ECOS_CONFORMANCE_DATA"
 STATE = "XDG_STATE_HOME"
 LONG = os.environ.get("ECOS_LONG") == "1"
+# The environment passes the drawn seed on to the other test processes.
+SEED = os.environ.get("SEED") or os.environ.setdefault("DRAWN_SEED", str(secrets.randbelow(10**6)))
 _TESTS = count()
 
 # A slow machine is not a wrong program: no deadlines. `make test` draws the same examples each time, so that a change
-# fails for what it changed; `make test-long` draws many new ones.
+# fails for what it changed; `make test-long` draws many new ones from SEED.
 settings.register_profile(
     "short",
     deadline=None,
@@ -50,7 +53,11 @@ settings.register_profile(
     suppress_health_check=[HealthCheck.too_slow],
 )
 settings.register_profile(
-    "long", deadline=None, max_examples=300, suppress_health_check=[HealthCheck.too_slow]
+    "long",
+    deadline=None,
+    max_examples=300,
+    print_blob=True,
+    suppress_health_check=[HealthCheck.too_slow],
 )
 settings.load_profile("long" if LONG else "short")
 
@@ -65,7 +72,10 @@ shorten_pauses_of_uvicorn()
 register_features()
 
 
-def pytest_configure() -> None:
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config: pytest.Config) -> None:
+    if LONG and config.option.hypothesis_seed is None:
+        config.option.hypothesis_seed = SEED
     for name in [name for name in os.environ if name.startswith("ECOS_")]:
         if name not in {CONFORMANCE, "ECOS_LONG"}:
             del os.environ[name]
@@ -73,7 +83,20 @@ def pytest_configure() -> None:
     os.environ[STATE] = os.devnull
 
 
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Print the seed at the start too, for a run that never ends."""
+    if reporter := session.config.pluginmanager.get_plugin("terminalreporter"):
+        _print_seed(reporter)
+
+
+def _print_seed(reporter: pytest.TerminalReporter) -> None:
+    if LONG:
+        seed = reporter.config.option.hypothesis_seed
+        reporter.write_line(f"Properties draw their examples from SEED={seed}.")
+
+
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    _print_seed(terminalreporter)
     simulated: defaultdict[str, Counter[str]] = defaultdict(Counter)
     for report in terminalreporter.getreports("passed"):
         counts = dict(report.user_properties).get(PROPERTY)
