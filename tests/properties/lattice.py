@@ -138,11 +138,21 @@ class Ledger:
         return person != BOT and role.value >= Permission.TRIAGE.value
 
     def write(self, by: str, origin: Origin, claims: Claims, nth: int) -> None:
-        """A bot states only what a pull request waits for, in its description."""
-        own = by == BOT and origin == (PULL, 0)
+        """A bot states only what its own pull request waits for, and takes no dependency from another."""
+        own = by == BOT == self.setting.bodies[PULL][0] and origin == (PULL, 0)
+        if by == BOT and not own and self._is_kept_from_bots(origin):
+            return
         if own:
             claims = tuple(one for one in claims if link_of(PULL, one)[:2] == (PULL, DEPENDS))
         self.texts[origin] = Said(claims, self.may(by, origin[0]), by == BOT and not own, nth)
+
+    def _is_kept_from_bots(self, origin: Origin) -> bool:
+        """The description of the pull request, and its comments that say what it waits for."""
+        said = self.texts.get(origin)
+        if origin[0] != PULL or said is None:
+            return False
+        links = [link_of(PULL, claim) for claim in said.claims]
+        return not origin[1] or any(link[:2] == (PULL, DEPENDS) for link in links)
 
     def confirm(self, by: str, here: int, other: int) -> bool:
         """Let what is said between the two count as it is written now; false if there was nothing or ``by`` may not."""

@@ -276,6 +276,7 @@ plays = (
     [
         Step("body", "anna", PULL, says=((DEPENDS, 0),)),
         Step("body", BOT, PULL, says=((DEPENDS, 0), (DEPENDS, 1))),
+        Step("body", BOT, PULL),
     ],
 )
 @example(
@@ -294,6 +295,15 @@ def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
         play.do(step, nth)
         play.check()
     play.check_answers()
+
+
+def test_a_bot_that_edits_a_description_brings_about_no_check() -> None:
+    play = Play(OPEN)
+    before = play.outside()
+
+    play.do(Step("body", BOT, PULL, says=((DEPENDS, 0),)), 0)
+
+    assert play.outside() == before
 
 
 @pytest.mark.long

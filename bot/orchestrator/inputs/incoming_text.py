@@ -41,11 +41,11 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.listed import PageListed
-from bot.state.feature_tables.agents import bot_works_in
+from bot.state.feature_tables.agents import bot_works_in, is_mute
 from bot.state.feature_tables.commands_run import commands_have_run
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
-from bot.vocabulary import InstallationId, Instant, IssueId, RepoId, TextId, UserId
+from bot.vocabulary import InstallationId, Instant, IssueId, ItemKind, RepoId, TextId, UserId
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +56,8 @@ class IncomingText:
     text before, if GitHub sent it. ``late``: a newer version arrived first. ``owed``: the words arrived earlier with
     somebody else's webhook, and only this one names their author. ``unrecorded``: the state has no statement or entries
     for it, and it is not an edit of a comment; it can be ignored if it has no links or commands. ``newer``: the comment
-    changed after its known version.
+    changed after its known version. ``displaced``: a bot's edit replaced this description of a person's pull request
+    by ``bot_text``, which does not count.
     """
 
     origin: Origin
@@ -72,6 +73,8 @@ class IncomingText:
     by_agent: bool = False
     unrecorded: bool = False
     newer: bool = False
+    displaced: bool = False
+    bot_text: TextId | None = None
 
     @property
     def mute(self) -> bool:
@@ -188,8 +191,46 @@ def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[Incoming
     """The texts of ``inbound`` that may be new compared with ``known``, the item's body first."""
     if is_late(inbound, known) or has_left(inbound, known):
         return ()
+    if isinstance(inbound, ItemWritten) and inbound.replaced and is_bots_edit(inbound, known, me):
+        return (_find_displaced(inbound, known),)
     return tuple(
         [_of_agent(one, known, me) if one.by.bot else one for one in _spoken(inbound, known, me)]
+    )
+
+
+def is_bots_edit(written: ItemWritten, known: State, me: UserId) -> bool:
+    """Tell whether a bot without rights edited the description of somebody else's pull request."""
+    item, editor = written.item, written.source.sender
+    return (
+        item.kind is ItemKind.PULL_REQUEST
+        and written.change is ItemChange.EDITED
+        and editor.id not in (me, item.author.id)
+        and is_mute(editor, item.id.repo, known)
+    )
+
+
+def _find_displaced(written: ItemWritten, known: State) -> IncomingText:
+    """Return the description that a bot's edit replaced, since it goes on counting.
+
+    Usually it is the known one. If not, webhooks came out of order, and it counts as the author's.
+    """
+    item, origin = written.item, Origin(written.item.id)
+    known_item, statement = known.items.get(item.id), known.statements.get(origin)
+    before = known_item.body if known_item else None
+    late = known_item is not None and known_item.updated_at > item.updated_at
+    if late and statement is not None:
+        before = statement.text
+    return IncomingText(
+        origin,
+        written.replaced,
+        before,
+        item.author,
+        item.updated_at,
+        commands=False,
+        late=late,
+        owed=statement is None,
+        displaced=True,
+        bot_text=item.body,
     )
 
 

@@ -160,7 +160,7 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
     bodies = tuple([one.text for one in spoken if one.text and not one.origin.comment])
     pulls = tuple([one.text for one in spoken if one.text and _is_of_pull(one, inbound, known)])
     for incoming in spoken:
-        read.update((incoming.text, incoming.before, incoming.replaced))
+        read.update((incoming.text, incoming.before, incoming.replaced, incoming.bot_text))
         if incoming.text is not None and (not incoming.mute or incoming.text in (*plans, *pulls)):
             parse.append((incoming.text, _settled(incoming)))
         if incoming.replaced is not None and not incoming.mute:
@@ -273,8 +273,15 @@ def is_news(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
     if incoming.text is not None and incoming.text not in contents:
         return False
     if not _same_words(incoming, contents):
-        return not incoming.late
+        return not incoming.late or _corrects_writer(incoming, contents)
     return incoming.owed or _reverts(incoming, contents)
+
+
+def _corrects_writer(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    """Tell whether a late webhook shows that the known words, which passed for a person's, are a bot's."""
+    bots_words = contents.get(incoming.bot_text) if incoming.bot_text else ""
+    known_words = contents.get(incoming.before) if incoming.before else ""
+    return incoming.displaced and bots_words == known_words
 
 
 def _reverts(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:

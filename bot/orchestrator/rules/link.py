@@ -16,6 +16,7 @@ from bot.orchestrator.inputs.moved_description import pass_on_confirmations
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.inputs.texts_to_reread import REVEALED
+from bot.orchestrator.rules.bot_edits import keep_dependencies
 from bot.orchestrator.say.audience import other_end
 from bot.record.fact import GONE, EvidenceStated, Fact
 from bot.record.inbound import (
@@ -71,7 +72,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
         if isinstance(inbound, TextDue) and inbound.for_entries:
             evidence = tuple(_mentions(evidence, origin, situation.known))
         part = bool(shortfall(heard, where, situation))
-        known_there = origin in situation.known.statements
+        known_there = origin in situation.known.statements or heard.incoming.displaced
         if evidence or part or missing or waits or known_there or (edited and origin.comment):
             right = situation.right(heard.incoming.by.id, source.repository.id)
             if moved:
@@ -98,6 +99,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
                 waits,
                 blockers,
             )
+            stated = keep_dependencies(stated, inbound, situation)
             facts.append(stated)
             if moved and not origin.comment:
                 facts += pass_on_confirmations(origin.item, origin.item, stated, situation.known)

@@ -69,6 +69,8 @@ def texts_of(item: IssueId, state: State) -> dict[Origin, TextId]:
         counts = statement.provenance.right.covers(Permission.TRIAGE) or (
             known and statement.provenance.by == known.author.id
         )
+        if not origin.comment and statement.text and known and known.is_open_pull:
+            found[origin] = statement.text  # a bot may have edited it since
         if origin.comment and statement.waits and statement.text and counts:
             found[origin] = statement.text
     return found

@@ -75,12 +75,14 @@ def pull_request_written(
 ) -> Inbound:
     pull = event.pull_request
     item = collector.item(pull, event.repository, ItemKind.PULL_REQUEST)
+    # Polling cannot tell what an edit replaced.
+    is_told = event.changes and event.changes.body and event.changes.body.from_ is not None
     return ItemWritten(
         collector.source(event),
         item,
         change,
         _rewritten(event),
-        replaced=_replaced(collector, event, item.id),
+        replaced=_replaced(collector, event, item.id) if is_told else None,
         head=pull.head.sha if pull.head else None,
         branches=pull.branches(Home(event.repository.id, event.repository.default_branch)),
         merged_by=actor(pull.merged_by) if pull.merged_by else None,

@@ -1,0 +1,78 @@
+"""Keeps the dependencies of a person's pull request when a bot without rights edits the text that states them."""
+
+from bot.frozen import replace
+from bot.orchestrator.inputs.incoming_text import is_bots_edit
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.fact import EvidenceStated
+from bot.record.inbound import CommentWritten, Inbound, ItemWritten
+from bot.record.link import StatedBlocker
+from bot.state.feature_tables.agents import is_mute
+from bot.state.model import State, Statement
+from bot.vocabulary import ItemKind, Relation
+
+
+def keep_dependencies(
+    stated: EvidenceStated, inbound: Inbound, situation: Situation
+) -> EvidenceStated:
+    """Return ``stated``, with what the text said before if ``inbound`` is such an edit."""
+    known = situation.known
+    before = known.statements.get(stated.origin)
+    if before is None:
+        return stated
+    if isinstance(inbound, CommentWritten) and stated.origin.comment:
+        is_kept = before.waits and _is_bots_edit_of_comment(inbound, known)
+        return _repeat_statement(before, stated) if is_kept else stated
+    if not isinstance(inbound, ItemWritten) or inbound.replaced is not None:
+        return stated  # GitHub sent the replaced description, and ``stated`` is about that one.
+    return (
+        _add_to_statement(before, stated) if is_bots_edit(inbound, known, situation.me) else stated
+    )
+
+
+def _is_bots_edit_of_comment(written: CommentWritten, known: State) -> bool:
+    item, editor = written.item, written.source.sender
+    is_pull = item.kind is ItemKind.PULL_REQUEST
+    return is_pull and written.edited and is_mute(editor, item.id.repo, known)
+
+
+def _repeat_statement(before: Statement, stated: EvidenceStated) -> EvidenceStated:
+    """Return ``before`` with the time of the edit, so that the edit is known to have been read."""
+    return EvidenceStated(
+        stated.origin,
+        before.text,
+        before.provenance,
+        stated.at,
+        before.evidence,
+        before.partly,
+        before.missing,
+        before.waits,
+        before.blockers,
+    )
+
+
+def _add_to_statement(before: Statement, stated: EvidenceStated) -> EvidenceStated:
+    """Return ``before`` with the dependencies that are new in ``stated``.
+
+    Polling shows only the last editor, so a person may have added them.
+    """
+    known_links = {evidence.link for evidence in before.evidence}
+    added = [
+        replace(evidence, either=0)
+        for evidence in stated.evidence
+        if evidence.link.relation is Relation.DEPENDS_ON and evidence.link not in known_links
+    ]
+    unresolved = _list_unresolved(stated.blockers)
+    if len(unresolved) <= len(_list_unresolved(before.blockers)):
+        unresolved = []
+    return replace(
+        _repeat_statement(before, stated),
+        text=stated.text if unresolved else before.text,
+        waits=before.waits or stated.waits,
+        evidence=(*before.evidence, *added),
+        missing=tuple(dict.fromkeys((*before.missing, *stated.missing))),
+        blockers=(*before.blockers, *unresolved),
+    )
+
+
+def _list_unresolved(blockers: tuple[StatedBlocker, ...]) -> list[StatedBlocker]:
+    return [replace(blocker, either=0) for blocker in blockers if not blocker.evidence_end]

@@ -1,0 +1,98 @@
+"""A bot without rights takes no dependency from a person's pull request."""
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.wire import Webhook
+from bot.vocabulary import RepoName
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import ReplicaHarness
+
+PULL = "WAZAA#90"
+WAITS = "Depends on FLUENCE#20"
+DEPENDENCY = (PULL, "depends-on", "FLUENCE#20")
+
+
+def open_pull(harness, body=WAITS):
+    harness.flow()
+    harness.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Faster", body, number=90))
+    return settle(harness)
+
+
+def settle(harness):
+    if isinstance(harness, PollingHarness):
+        harness.catch_up()
+    return harness.flow().wait(2_000)
+
+
+class Reversing(ReplicaHarness):
+    held: list[Webhook] | None = None
+
+    def receive(self, webhook):
+        if self.held is None:
+            super().receive(webhook)
+        else:
+            self.held.append(webhook)
+
+    def deliver_in_reverse(self):
+        held, self.held = self.held, None
+        for webhook in reversed(held):
+            self.receive(webhook)
+            self.flow()
+
+
+@pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
+def test_only_a_person_removes_a_dependency_from_the_description(polls):
+    harness = open_pull(PollingHarness("anna") if polls else ReplicaHarness())
+
+    for words in ("A summary.", ""):
+        harness.rewrite("renobot", PULL, words)
+        assert settle(harness).links() == {DEPENDENCY}
+
+    harness.rewrite("anna", PULL, "It waits no more.")
+    assert settle(harness).links(confirmed=False) == set()
+
+
+@pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
+def test_only_a_person_removes_a_dependency_from_a_comment(polls):
+    harness = open_pull(PollingHarness("anna") if polls else ReplicaHarness(), "")
+    comment = harness.say("anna", PULL, WAITS)
+
+    settle(harness).edit("renobot", comment, "Tidied.")
+    assert settle(harness).links() == {DEPENDENCY}
+
+    harness.edit("anna", comment, "It waits no more.")
+    assert settle(harness).links(confirmed=False) == set()
+
+
+def test_polling_finds_a_dependency_that_a_person_added_before_the_edit_of_a_bot():
+    harness = open_pull(PollingHarness("anna"))
+
+    harness.rewrite("anna", PULL, f"{WAITS}\n\nDepends on DevTools#162")
+    harness.rewrite("renobot", PULL, "Depends on DevTools#162\n\nA summary.")
+
+    assert settle(harness).links() == {DEPENDENCY, (PULL, "depends-on", "DevTools#162")}
+
+
+@pytest.mark.parametrize(
+    ("first", "deeds"),
+    [
+        (WAITS, [("renobot", "A summary."), ("tom", None)]),
+        (WAITS, [("renobot", "A summary."), ("renobot", "Another.")]),
+        ("Faster.", [("anna", WAITS), ("renobot", "A summary.")]),
+    ],
+    ids=["a comment shows the edit first", "two edits", "a person's edit comes late"],
+)
+def test_the_dependency_stays_if_webhooks_come_out_of_order(first, deeds):
+    harness = open_pull(Reversing(), first)
+    harness.held = []
+    for by, description in deeds:
+        if description is None:
+            harness.say(by, PULL, "A word.")
+        else:
+            harness.rewrite(by, PULL, description)
+        harness.wait(2_000)
+
+    harness.deliver_in_reverse()
+
+    assert harness.links() == {DEPENDENCY}
