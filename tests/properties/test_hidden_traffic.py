@@ -2,6 +2,9 @@
 
 Not only what stands there in the end: each write, in its order, and whether it came at once, taken together with
 others, or only with a sweep.
+
+All repositories share GitHub's rate limits, so under these a hidden write delays an open one, which a more urgent one
+may then pass. The property leaves out the pause between writes, so that any difference is a leak.
 """
 
 import re
@@ -16,6 +19,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bot.features.labels import wanted as labels
+from bot.github.limits import Limits
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Acted, Requested
 from bot.lab.sandbox.model.refusal import Refusal
@@ -23,10 +27,11 @@ from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.inputs import visibility
 from bot.orchestrator.say import audience
 from bot.record.payload import Decided
-from bot.vocabulary import Instant, IssueId, IssueRef, RepoName, Visibility
+from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, Visibility
 from tests.lab.sandbox.client import START
 from tests.properties.test_who_may_know import HIDDEN, Open, Secret, leak, policy_of, store_of
 from tests.replica.harness import ReplicaHarness
+from tests.replica.virtual import Course
 
 OPEN, FRIEND = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Friend")
 TURN = 150_000
@@ -34,6 +39,8 @@ TURN = 150_000
 AT_ONCE, TOGETHER = 15_000, 60_000
 """Milliseconds after somebody did something in the open within which its consequences come, if nothing holds them
 back; and if a roll-up was written just before."""
+
+UNPACED = Course(allowance=Limits(write_gap=Duration(0)))
 
 CONTENT = {
     "comment-created", "comment-edited",
@@ -61,9 +68,11 @@ World = tuple[Turn, ...]
 """What is done in hiding in each turn, counted from its beginning."""
 
 
-def played(opened: Open, turns: tuple[Turn, ...], hidden: World, *, exists: bool) -> ReplicaHarness:
+def played(
+    opened: Open, turns: tuple[Turn, ...], hidden: World, *, exists: bool, course: Course = UNPACED
+) -> ReplicaHarness:
     store = store_of(opened.here, opened.there, opened.namesake, Secret(exists=exists))
-    harness = ReplicaHarness(policy=policy_of(opened), store=store)
+    harness = ReplicaHarness(course, policy=policy_of(opened), store=store)
     harness.flow()
     start = Instant(START + TURN)  # what was imported until then took longer in one world
     for nth, turn in enumerate(turns):
@@ -306,6 +315,18 @@ def test_what_happens_in_hiding_moves_nothing_in_the_open(
     second = played(opened, turns, other, exists=exists)
     for left, right in differences(first, second):
         assert left == right
+
+
+def test_hidden_writes_change_the_order_of_open_ones_only_through_the_shared_rate_limit() -> None:
+    opened = Open(Visibility.INTERNAL, alias=True, hidden_master=True)
+    turns = (says("Depends on #30", 29, after=250) + says("/ecos unlink #30", 7, after=700),)
+    hidden = (says("/ecos unlink WAZAA#29\n\nNeeded-By: WAZAA#29", 7, after=250),)
+
+    def list_writes(course: Course, *, exists: bool) -> list[str]:
+        return writes(played(opened, turns, hidden, exists=exists, course=course))["content"]
+
+    assert list_writes(UNPACED, exists=True) == list_writes(UNPACED, exists=False)
+    assert sorted(list_writes(Course(), exists=True)) == sorted(list_writes(Course(), exists=False))
 
 
 @pytest.mark.parametrize("number", [7, 8], ids=["a known item", "no such item"])
