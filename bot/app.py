@@ -18,6 +18,7 @@ from starlette.applications import Starlette
 from starlette.routing import Route, WebSocketRoute
 
 from bot.api.calls import Calls, OperationRunner
+from bot.api.freshness_relay import FreshnessRelay
 from bot.api.handlers import MessagingHandlers, OperatorActs
 from bot.api.health import Check, Health
 from bot.api.mcp_route import McpEndpoint
@@ -204,6 +205,7 @@ class Bot:
         basis = Basis(ledger, log, self.clock or wall_clock, self.supervisor)
         access = Access(lambda: self.state, self._attributed(client), basis.now)
         self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
+        self.relay = FreshnessRelay(lambda: self.replica, self.messaging.group)
         self.messaging.join(self.member)
         queues = self.messaging.dispatchers
         pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS], adapters.now)

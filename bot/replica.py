@@ -88,6 +88,8 @@ class Replica:
             lambda: context.state, salt, app.host, webhooks=limits.has_webhooks
         )
         self.contact = context.contact
+        self.freshness = context.freshness
+        self.freshness.is_exempt = app.duty is Duty.DECIDE
         self.fetched: Callable[[Attempt, bytes], None] = lambda *_: None
         self._own_endpoint = self._endpoint(WebhookSettings(app.id, ()), lambda *_: None)
         inbox = Inbox(app.id, handles, self.accounted_for, self._take)
@@ -143,6 +145,7 @@ class Replica:
     def report(self) -> Mapping[str, Any]:
         """What only this process knows of work that waits, as JSON."""
         context, now = self._context, self._context.now
+        staleness = self.freshness.find_staleness(self.state.repositories)
         held = {
             f"{'write' if writes else 'read'} {home}": until
             for (home, writes), until in context.outgoing.held.items()
@@ -150,6 +153,7 @@ class Replica:
         }
         return {
             "surveyed": context.surveyed,
+            "stale": staleness.message if staleness else None,
             "delays": {work: asdict(one) for work, one in context.delays.at(now).items()},
             "held": held,
             "missing": context.notices.missing,

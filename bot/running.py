@@ -181,6 +181,7 @@ def _essential(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:
     if bot.member is not None:
         yield "member", bot.member.run(bot.replica, bot.prepare)
         yield "policy", policy.keep(bot.member, bot.replica, bot.settings.policy)
+        yield "freshness", bot.relay.run()
     if bot.sessions.gossip is not None:
         yield "gossip", bot.sessions.gossip.run()
     acts = bot.duty is not Duty.DECIDE

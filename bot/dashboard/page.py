@@ -57,6 +57,10 @@ class Parts:
     def now(self) -> Instant:
         return self.calls.ports.now()
 
+    def is_stale(self, repos: frozenset[RepoId]) -> bool:
+        """Whether the bot has yet to catch up with one of ``repos``."""
+        return self.calls.replica.freshness.find_staleness(repos) is not None
+
     def kept(self, make: "Callable[[Parts], Kept]") -> Kept:
         """What ``make`` returned at its first use: a cache or an index that requests share."""
         if make not in self._kept:

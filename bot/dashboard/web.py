@@ -202,6 +202,8 @@ class Dashboard:
         viewer, incomplete = await self.viewers.of(visit.user if visit else None)
         await self._take_turns()
         data = await page.data(viewer, request)
+        if self.parts.is_stale(viewer.sees):
+            data = data | {"stale": True}
         await self._take_turns()
         return data, incomplete
 

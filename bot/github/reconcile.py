@@ -5,7 +5,7 @@ https://docs.github.com/rest/apps/webhooks#list-deliveries-for-an-app-webhook
 
 import json
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from email.utils import parsedate_to_datetime
 
@@ -71,10 +71,11 @@ class Window:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """What is missing among all that was sent before ``upto``."""
+    """What is missing among all that was sent before ``upto``. ``awaited``: sent later, and not here yet."""
 
     missing: tuple[Attempt, ...]
     upto: Instant
+    awaited: tuple[Attempt, ...] = field(default=(), compare=False)
 
 
 async def reconcile(
@@ -100,11 +101,12 @@ async def reconcile(
                 ignored.add(attempt.delivery)
         over = all(window.precedes(attempt.at) for attempt in page)
         call = None if over else next_page(call, outcome)
-    asked = (one for one in newest.values() if one.delivery not in ignored)
+    asked = [one for one in newest.values() if one.delivery not in ignored]
     end = window.before if upto is None else upto
     sent = (one for one in asked if not window.precedes(one.at) and one.at < end)
     missing = sorted((one for one in sent if not here(one)), key=lambda one: (one.at, one.id))
-    return Comparison(tuple(missing), end)
+    awaited = (attempt for attempt in asked if attempt.at >= end and not here(attempt))
+    return Comparison(tuple(missing), end, tuple(awaited))
 
 
 async def _page(

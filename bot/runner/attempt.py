@@ -41,6 +41,8 @@ GRACE_SECONDS = 20
 """For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
 PUSHES = 3
 """How often work is tested and a push is tried while people change the branch."""
+LONG_PUSH_SECONDS = 60
+"""After a longer push the machine may have slept, so the issue is checked again before its pull request is opened."""
 _INTERRUPTED = "the agent was interrupted"
 _CUT_SHORT = {
     "limit": Ending.LIMIT,
@@ -394,9 +396,14 @@ class Attempt:
         self.claim.begin_stage("push", "pushing")
         await self.claim.check()
         self.claim.is_publishing = True  # From here on, stop() lets the push finish.
+        checked_at = time.time()
         if not await workspace.publish(changes, write_commit_message(self._parts, self.job)):
             self.claim.is_publishing = False
             return None
+        if time.time() - checked_at > LONG_PUSH_SECONDS:
+            self.claim.is_publishing = False
+            await self.claim.check()
+            self.claim.is_publishing = True
         pull = await deliver(self._parts, self.job, workspace, context, evidence)
         detail = f"{'opened' if pull.created else 'updated'} {self.job.repository}#{pull.number}"
         if evidence.broke_off:

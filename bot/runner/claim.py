@@ -18,6 +18,8 @@ from bot.runner.result import Result
 from bot.system.tasks import wait_for
 
 BEAT_SECONDS = 2.0
+STALE_SECONDS = 1.0
+"""Between two questions whether the bot has caught up."""
 CLAIM_SECONDS = 300
 """A claim expires so long after the last beat that the bot has stored, which may be a fifth of this old."""
 UNRENEWED = 0.7
@@ -136,8 +138,8 @@ class Claim:
                 if time.monotonic() - renewed > UNRENEWED * CLAIM_SECONDS:
                     self.stop(Ending.STOPPED, "the claim could not be renewed")
 
-    async def _beat(self, *, insist: bool = False, text_digest: str = "") -> None:
-        """An agent that has finished is judged, even if it ended at its limit."""
+    async def _beat(self, *, insist: bool = False, text_digest: str = "") -> str:
+        """Returns why the bot is stale, if so. An agent that has finished is judged, even if it ended at its limit."""
         bot, progress = self._parts.bot, self.progress
         beat = runs.Beat(
             self._parts.profile.name,
@@ -159,16 +161,22 @@ class Claim:
                 raise Outage(answer.message)
         elif answer.stop and not (answer.stop is Ending.LIMIT and self.stage in ("judge", "push")):
             self.stop(answer.stop, answer.message)
+        return answer.stale
 
     async def check(self) -> None:
         """Stop if the claim has ended, or the issue has changed since the work was done.
 
-        Raises Outage before a push if GitHub does not show the issue.
+        It first waits until the bot has caught up. Raises Outage before a push if GitHub does not show the issue.
         """
         text_digest = ""
         if self.job.text_digest and self.stage in ("judge", "push"):
             text_digest = self._files.read().text_digest or self.job.text_digest
-        await self._beat(insist=True, text_digest=text_digest)
+        stale = await self._beat(insist=True, text_digest=text_digest)
+        if stale and not self.stopped.done():
+            self.report(Event(event="notice", detail=f"{self.job.item} waits, since {stale}"))
+        while stale and not self.stopped.done():
+            await asyncio.sleep(STALE_SECONDS)
+            stale = await self._beat(insist=True, text_digest=text_digest)
         if self.stopped.done():
             raise asyncio.CancelledError
 

@@ -33,7 +33,8 @@ class Runner:
     """``asked``: the request for work, of any slot. ``once``: end when nothing can start without a person.
 
     ``attempts``: by slot; ``None`` while it waits. ``idle``: why. ``faults``: attempts that this machine or the agent's
-    account made impossible; with ``once``, also work that still waits after such a fault, and a paused profile.
+    account made impossible; with ``once``, also work that still waits after such a fault, a paused profile, and a
+    repository that ecos cannot read.
     """
 
     def __init__(self, parts: Parts, asked: runs.Next, *, once: bool = False) -> None:
@@ -135,7 +136,7 @@ class Runner:
             self._reason = answer.reason
             self._parts.report(Event(event="idle", detail=answer.message))
         if finished:
-            self.faults += answer.reason in ("backoff", "paused")
+            self.faults += answer.reason in ("backoff", "paused", "stale")
             self._leaving.set()
 
     async def _attempt(self, slot: int, job: runs.Job) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from bot.cli.up import browser
 from bot.cli.up.model import read_model
-from bot.cli.up.needs import describe_news, find_read_repositories
+from bot.cli.up.needs import describe_news
 from bot.cli.up.place import choose_data_folder
 from bot.config.crews import model_secrets, read_crew_settings
 from bot.config.installation import default_data_folder
@@ -90,7 +90,8 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
 
     known, announced, end = set(), [], harness.now + 30_000
     while harness.now < end and harness.step():
-        read = find_read_repositories(harness.replica)
+        why_stale = harness.replica.freshness.why_stale
+        read = {repo for repo in harness.state.repositories if not why_stale(repo)}
         known, lines = describe_news(view(harness), known, read)
         announced += lines
 

@@ -15,7 +15,7 @@ from bot.api.operation import Operation
 from bot.cli.agents.pull_lines import about_pull
 from bot.cli.client import remote
 from bot.cli.operations import answer, arguments, parameters
-from bot.cli.output.formatting import marked, minute, one_line, show, wants_json
+from bot.cli.output.formatting import marked, minute, one_line, show, wants_json, warn_if_stale
 from bot.cli.output.markdown import on_terminal, show_table
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import texts_of
@@ -64,6 +64,8 @@ def _other(name: str) -> Operation[Any, Any] | None:
 
 
 def _show(environment: Mapping[str, str], tool: Operation[Any, Any], result: Result) -> None:
+    if tool is not claims.NEXT:  # whose message says it
+        warn_if_stale(result.get("stale"))
     rows = result["ready"] if tool is claims.READY and _is_operator(environment) else []
     if on_terminal() and tool is claims.READY:
         _add_titles(environment, rows)

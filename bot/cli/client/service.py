@@ -8,7 +8,7 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.log_text import when
 from bot.orchestrator.why.waits import STOPPED, SURVEY
-from bot.state.imports import is_of_token
+from bot.state.imports import is_of_token, scanned
 from bot.state.model import State
 
 TIMEOUT = 5.0
@@ -23,6 +23,15 @@ def bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
         return {}
     except (Outage, Misconfigured):
         return STOPPED
+
+
+def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None:
+    """Say why what the log knows may be out of date. A scan, and a look at the past, show their time anyway."""
+    if report is None or scanned(state):
+        return None
+    if report is STOPPED:
+        return f"ecos is not running, and its log ends at {when(state.recorded_at)}."
+    return report.get("stale")
 
 
 def as_whom(polling: Mapping[str, Any]) -> str:

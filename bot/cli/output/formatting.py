@@ -66,6 +66,12 @@ def wants_json() -> bool:
     return bool(context and context.meta.get("json"))
 
 
+def warn_if_stale(staleness: str | None) -> None:
+    """Tell a reader that the answer may be out of date. JSON has a field for that."""
+    if staleness and not wants_json():
+        show(f"This may be out of date: {staleness}", err=True)
+
+
 def show_result(result: object, lines: Iterable[str] = ()) -> None:
     """Print a command's result: as JSON with ``--json``, and else as ``lines``."""
     if wants_json():

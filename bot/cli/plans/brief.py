@@ -5,7 +5,8 @@ from collections.abc import Mapping
 import click
 
 from bot.cli.client.ledger import opened
-from bot.cli.output.formatting import read_since, show, show_result, wants_json
+from bot.cli.client.service import bot_report, find_staleness
+from bot.cli.output.formatting import read_since, show, show_result, wants_json, warn_if_stale
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.awareness.needs import Entry, describe, find_needs, list_advice, shorten
@@ -39,6 +40,8 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         start = Instant(0) if since is None else read_since(since, now)
         if now and wall_clock() - now > DAY:
             show(f"As of {minute(now)}, when the log ends.", err=True)
+        staleness = find_staleness(bot_report(environment), known.state)
+        warn_if_stale(staleness)
         found = signals(audience)
         entries = find_needs(found, audience) + list_advice(found)
         entries = [entry for entry in entries if entry.since is None or entry.since >= start]
@@ -46,7 +49,15 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         quiet = len(silenced(audience))
         if wants_json():
             data = [_build_data(entry, more, audience) for entry, more in lines]
-            show_result({"as_of": now, "signals": len(entries), "silences": quiet, "lines": data})
+            show_result(
+                {
+                    "as_of": now,
+                    "signals": len(entries),
+                    "silences": quiet,
+                    "lines": data,
+                    "stale": staleness,
+                }
+            )
         elif lines:
             rows = [_build_row(entry, more, audience) for entry, more in lines]
             piped = "\n".join(f"{rule:13}  since {since}  {text}" for rule, since, text in rows)

@@ -8,8 +8,8 @@ import click
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.policy import mistaken_files
 from bot.cli.client.ledger import Opened, opened
-from bot.cli.client.service import as_whom, bot_report, how_far, served, unserved
-from bot.cli.output.formatting import plain, read_time, show, show_result, wants_json
+from bot.cli.client.service import as_whom, bot_report, find_staleness, how_far, served, unserved
+from bot.cli.output.formatting import plain, read_time, show, show_result, wants_json, warn_if_stale
 from bot.cli.output.markdown import on_terminal, show_markdown
 from bot.cli.scan.report import Report
 from bot.cli.scan.screen import show_plans, show_roll_up
@@ -54,13 +54,15 @@ def status_command(
     """
     whole = everything or not on_terminal()
     with opened(environment, read_time(at) if at else None) as found:
+        report = None if at else bot_report(environment)
+        staleness = find_staleness(report, found.state)
         if item is not None:
             if wants_json():
-                show_result(_item_document(found, found.meant(item)))
+                show_result(_item_document(found, found.meant(item)) | {"stale": staleness})
             else:
                 _show_item(found, found.meant(item), whole)
+                warn_if_stale(staleness)
             return
-        report = None if at else bot_report(environment)
         if wants_json():
             show_result(_document(found, report) | {"plans": plain(_report(found).plans())})
             return
@@ -68,6 +70,7 @@ def status_command(
         shown = (line for line, notable in rows if whole or notable)
         show("\n".join((first[0], *shown)))
         show_plans(_report(found).plans(), unfold=everything)
+        warn_if_stale(staleness)
 
 
 def _report(found: Opened) -> Report:
@@ -80,6 +83,7 @@ def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
         "unserved": unserved(found.state, report or {}),
         "waits": tuple(waits(found.state, found.history, report)),
         "polling": (report or {}).get("polling"),
+        "stale": find_staleness(report, found.state),
         "privacy": list_privacy_warnings(found.state, found.history.text),
         "mistakes": dict(mistaken_files(found.state)),
     }

@@ -17,7 +17,7 @@ from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
 from bot.system.clock import wall_clock
-from bot.vocabulary import Instant
+from bot.vocabulary import Instant, RepoId
 
 LOOPBACK = "127.0.0.1"
 
@@ -38,6 +38,9 @@ class _Stored(Parts):
 
     def now(self) -> Instant:
         return wall_clock()
+
+    def is_stale(self, repos: frozenset[RepoId]) -> bool:
+        return False
 
 
 async def serve(found: Opened, port: int, path: str) -> None:

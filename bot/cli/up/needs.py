@@ -8,7 +8,6 @@ from bot.app import Bot
 from bot.cli.output.formatting import one_line, unmarked, visible
 from bot.features.awareness.needs import describe, list_needs
 from bot.orchestrator.say.audience import Audience
-from bot.replica import Replica
 from bot.system.terminal import renamed
 from bot.vocabulary import RepoId
 
@@ -34,7 +33,7 @@ class NeedsPrinter:
         while True:
             state, began, ports = bot.state, time.monotonic(), bot.calls.ports
             audience = Audience(state, ports.history.text, bot.settings.github_url, now=ports.now())
-            self._read |= find_read_repositories(bot.replica)
+            self._read |= self._find_fresh()
             self._known, lines = await asyncio.to_thread(
                 describe_news, audience, self._known, self._read
             )
@@ -43,16 +42,13 @@ class NeedsPrinter:
                 tell(f"Needs you: {line}")
             await asyncio.sleep(min(REST * (time.monotonic() - began), LONGEST_REST))
             while bot.state is state and time.monotonic() < began + LONGEST_PAUSE:
-                if find_read_repositories(bot.replica) - self._read:
+                if self._find_fresh() - self._read:
                     break
                 await asyncio.sleep(SHORTEST_PAUSE)
 
-
-def find_read_repositories(replica: Replica) -> set[RepoId]:
-    """Find the repositories that were polled since the start, and whose changes are all in the state."""
-    polled = {repo for repo, at in replica.contact.polled().items() if at}
-    undecided = {cause.repo for cause in replica.state.waiting.values() if cause.parked is None}
-    return polled - undecided
+    def _find_fresh(self) -> set[RepoId]:
+        why_stale = self._bot.replica.freshness.why_stale
+        return {repo for repo in self._bot.state.repositories if not why_stale(repo)}
 
 
 def describe_news(

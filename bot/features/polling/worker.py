@@ -12,6 +12,7 @@ from bot.errors import Outage
 from bot.features.polling import comparing, schedule
 from bot.features.polling.repository import PREFIX, RepositoryPoll
 from bot.features.polling.results import ResultPoll
+from bot.features.polling.urgency import rank_repositories
 from bot.features.polling.webhooks import push
 from bot.frozen import dataclass, field
 from bot.github import changes, listing, reader
@@ -23,6 +24,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.admission import of_the_ecosystem, selection_for
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.freshness import can_change
 from bot.orchestrator.runtime.limits import MOST_DOUBLINGS, Polling
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -32,7 +34,6 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
 from bot.record.policy import selects
 from bot.state.imports import SCANS
-from bot.state.model import Repository, State
 from bot.state.pending import is_ahead
 from bot.vocabulary import HOUR, Duration, InstallationId, Instant, RepoId
 
@@ -69,10 +70,11 @@ class Poller(FeatureWorker):
         super().__init__(context, around)
         self._served: dict[RepoId, _Served] = {}
         self._listing: object = None
-        self._listed_at = self._resumed = self._began = self._since = Instant(0)
+        self._listed_at = self._began = self._since = Instant(0)
         self._counted: deque[Instant] = deque()
         self._reading = 0
-        self._queue: deque[Signal] = deque()
+        self._queue: list[tuple[RepoId, Signal]] = []
+        self._ranks: dict[RepoId, int] = {}
         self._check = Signal(context.scheduler)
         self._results = ResultPoll()
 
@@ -133,6 +135,8 @@ class Poller(FeatureWorker):
         context.scheduler.start(self._compare("relations", pace.relations, self._relations))
         context.scheduler.start(self._compare("deletions", pace.deletions, self._deletions))
         if not pace.beside_webhooks:
+            context.contact.is_paused = lambda: not self._may_ask()
+            context.watch(lambda _: context.since, self._check)
             context.scheduler.start(self._read_results())
 
     async def _list(self) -> None:
@@ -158,23 +162,14 @@ class Poller(FeatureWorker):
             context.survey_wanted()
         self._listing, paused = summary, not self._may_ask()
         context.github_answered()
+        if paused and not self._pace.beside_webhooks:
+            context.freshness.fall_behind()
         self._listed_at = context.now
-        if paused:
-            self._fall_behind()
         await self._serve(listed, first=first)
         self._plan(wake=paused)
 
-    def _fall_behind(self) -> None:
-        """After a start or a pause, what ecos keeps on GitHub waits until each repository was read."""
-        if not self._pace.beside_webhooks:
-            self._resumed = self._context.now
-            self._context.behind_until = Instant(self._resumed + 2 * self._pace.quiet)
-
-    def _catch_up(self) -> None:
-        context = self._context
-        if context.now < context.behind_until and context.contact.read_until >= self._resumed:
-            context.behind_until = Instant(0)
-            context.caught_up()
+    def _is_behind(self, repo: RepoId) -> bool:
+        return not (self._pace.beside_webhooks or self._context.freshness.is_read(repo))
 
     def _in_state(self) -> dict[RepoId, InstallationId]:
         """The repositories that the state serves."""
@@ -234,29 +229,39 @@ class Poller(FeatureWorker):
         affordable = self._context.count_affordable_reads(self._pace.per_minute)
         pace = schedule.slow_down(self._pace, affordable)
         planned = schedule.plan(polled, pace, self._context.now, saving=self._is_saving())
-        for repo, turns in planned.items():
-            served = self._served[repo]
+        if wake and len(planned) > AT_ONCE and not self._pace.beside_webhooks:
+            self._ranks = rank_repositories(self._context.state)
+        for repo in sorted(planned, key=self._rank):
+            served, turns = self._served[repo], planned[repo]
             if wake:
                 served.again = Instant(0)
             if wake or turns != served.turns or served.wake.until is None:
                 served.turns = turns
                 served.wake.set()
 
+    def _rank(self, repo: RepoId) -> int:
+        """Lower ranks are read first. Only while catching up do they differ, so that no repository starves."""
+        last = len(self._ranks)
+        return self._ranks.get(repo, last) if self._is_behind(repo) else last
+
     def _is_polled(self, repo: RepoId) -> bool:
         """Not before the state has its name as listed: the former one may be another repository's by now."""
         state, served = self._context.state, self._served.get(repo)
         if served is None or served.listed is None or not self._is_known(served.listed):
             return False
-        return _is_open(state.repositories[repo], state)
+        return can_change(repo, state)
 
     def _may_ask(self) -> bool:
         """After a sleep, the repositories are listed first."""
-        return self._context.now < self._listed_at + 2 * self._pace.repositories
+        context = self._context
+        if not self._pace.beside_webhooks and self._listed_at < context.freshness.since:
+            return False
+        return context.now < self._listed_at + 2 * self._pace.repositories
 
     async def _keep_polling(self, repo: RepoId, served: _Served) -> None:
         context, failures = self._context, 0
         while self._served.get(repo) is served:
-            behind = served.poll.polled < self._resumed
+            behind = self._is_behind(repo)
             due = max(Instant(0) if behind else served.poll.due(served.turns), served.again)
             if not (self._may_ask() and self._is_polled(repo)):
                 await served.wake.wait()
@@ -264,8 +269,10 @@ class Poller(FeatureWorker):
                 await served.wake.wait(due)
             elif await self._attempt(repo, partial(self._poll, repo, served)):
                 failures = 0
-                context.contact.failing.pop(repo, None)
+                if context.contact.failing.pop(repo, None):
+                    context.freshness.announce()
             else:
+                context.caught_up()
                 served.again = Instant(
                     context.now + min(context.limits.first_retry << failures, HOUR)
                 )
@@ -273,20 +280,24 @@ class Poller(FeatureWorker):
 
     async def _poll(self, repo: RepoId, served: _Served) -> None:
         if self._reading >= AT_ONCE:
-            self._queue.append(turn := Signal(self._context.scheduler))
+            turn = Signal(self._context.scheduler)
+            self._queue.append((repo, turn))
             await turn.wait()
         else:
             self._reading += 1
         try:
             if self._may_ask() and self._is_polled(repo):
-                before = served.poll.changed
+                before, began = served.poll.changed, self._context.now
                 await served.poll.poll(served.turns)
                 if served.poll.changed > before and served.turns.items != self._pace.active:
                     self._plan()
-                self._catch_up()
+                if not self._pace.beside_webhooks:
+                    self._context.freshness.note_read(repo, began)
         finally:
             if self._queue:
-                self._queue.popleft().set()
+                first = min(self._queue, key=lambda waiting: self._rank(waiting[0]))
+                self._queue.remove(first)
+                first[1].set()
             else:
                 self._reading -= 1
 
@@ -358,8 +369,8 @@ class Poller(FeatureWorker):
         context = self._context
         polls = (
             self._served[repo].poll
-            for repo, home in context.state.repositories.items()
-            if repo in self._served and _is_open(home, context.state)
+            for repo in context.state.repositories
+            if repo in self._served and can_change(repo, context.state)
         )
         complete = min((poll.complete for poll in polls), default=Instant(0))
         if not self._pace.beside_webhooks and complete >= context.state.reconciled + HOUR:
@@ -393,12 +404,6 @@ class Poller(FeatureWorker):
 
     def believes(self, what: str) -> bool:
         return True
-
-
-def _is_open(home: Repository, state: State) -> bool:
-    """Whether it is served, and can change."""
-    served = home.installation is not None and not state.suspended(home.installation)
-    return served and not home.snapshot.archived
 
 
 def _repositories(page: Outcome) -> list[PushedRepository]:

@@ -71,7 +71,7 @@ class ActionWorker:
                     self._context.scheduler.start(self._act(action, me))
                     # if the pacer holds this one back, no text is rendered for the next of its kind
                     await self._context.scheduler.let_others_go()
-                behind = [at for at in (self._context.behind_until,) if at > self._context.now]
+                behind = filter(None, [self._context.freshness.find_end_of_hold()])
                 wake = min(
                     (*self._agenda.wakes(), *self._importing.stalls(), *behind), default=None
                 )
@@ -100,7 +100,7 @@ class ActionWorker:
         return app.user if app else None
 
     def _is_held(self, repo: RepoId) -> bool:
-        return self._context.now < self._context.behind_until or self._importing.busy(repo)
+        return bool(self._context.freshness.find_end_of_hold()) or self._importing.busy(repo)
 
     async def _act(self, action: ActionId, me: UserId) -> None:
         """Run one action that is due, and log how it ended."""

@@ -18,8 +18,9 @@ class Contact:
     """``polls``: no webhooks come. ``unreachable``: why GitHub does not answer since ``lost_at``, if so.
 
     ``failing``: why the last poll of a repository failed. The poller sets ``polled``, which returns when each
-    repository was last read, and ``check``, which has it ask GitHub soon. ``taking_over``: the poller has not begun,
-    since the survey of a scan's or a token's folder comes first.
+    repository was last read; ``check``, which has it ask GitHub soon; and ``is_paused``, which says that it has long
+    had no answer. ``taking_over``: the poller has not begun, since the survey of a scan's or a token's folder comes
+    first.
     """
 
     def __init__(self, warn: Callable[[str], None], *, polls: bool) -> None:
@@ -30,6 +31,7 @@ class Contact:
         self.failing: dict[RepoId, str] = {}
         self.polled: Callable[[], Mapping[RepoId, Instant]] = dict
         self.check: Callable[[], None] = lambda: None
+        self.is_paused: Callable[[], bool] = lambda: False
         self._warn = warn
         self._held: deque[str] = deque(maxlen=MOST_HELD)
         self._said: set[str] = set()

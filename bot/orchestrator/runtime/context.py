@@ -25,6 +25,7 @@ from bot.orchestrator.inputs.text_parsing import fetched, parsed, unread
 from bot.orchestrator.runtime.call_queue import CallQueue
 from bot.orchestrator.runtime.contact import Contact
 from bot.orchestrator.runtime.delays import Delays
+from bot.orchestrator.runtime.freshness import Freshness
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.locks import Locks
 from bot.orchestrator.runtime.own_entries import OwnEntries
@@ -84,7 +85,7 @@ class Context:
     texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``EarlierEntries``.
     ``shut_out`` is called with an installation that gives no token, ``clock_set_back`` when all waits must restart.
     ``broken`` is done when this replica must end.
-    ``behind_until``: how long refreshes wait at most for polling, which calls ``caught_up`` if it ends earlier.
+    ``caught_up`` wakes the writes that wait for ``freshness``.
     """
 
     def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
@@ -111,7 +112,6 @@ class Context:
         self.survey_wanted: Callable[[], None] = lambda: None
         self.contact = Contact(ports.warn, polls=not limits.has_webhooks)
         self.absences: deque[tuple[Instant, Instant]] = deque(maxlen=ABSENCES)
-        self.behind_until = Instant(0)
         self.caught_up: Callable[[], None] = lambda: None
         self.check_readers: Callable[[Iterable[RepoId]], Awaitable[None]] | None = None
         """Brings the readers of repositories up to date before ecos writes there."""
@@ -120,6 +120,7 @@ class Context:
         self.scheduler = Scheduler(lambda: self.now, self.broke)
         self._ports = ports
         self._machine = ports.machine or ports.now
+        self.freshness = Freshness(self, self._machine)
         self._pacer = pacer
         self._latest = Instant(0)
         self._reader = ThreadPoolExecutor(1, thread_name_prefix="reader")
@@ -196,8 +197,8 @@ class Context:
         contact = self.contact
         if not contact.polls:
             return True
-        works = not contact.offline and repo not in contact.failing
-        return works and contact.read_until >= max(until, self.since)
+        is_fresh = not contact.offline and self.freshness.why_stale(repo) is None
+        return is_fresh and contact.read_until >= max(until, self.since)
 
     def next_poll(self) -> Instant:
         """When to ask :meth:`has_read` again."""
@@ -270,6 +271,7 @@ class Context:
 
     def recorded(self) -> None:
         """After a batch of entries is folded, set the signals of the watches whose object changed."""
+        self.freshness.note_decisions()
         for watch in self._watches:
             seen = watch.look(self.state)
             if seen is not watch.seen:

@@ -69,6 +69,8 @@ class CatchUp:
         self._due = Signal(context.scheduler)
         self._heap: list[tuple[int, Instant, int, str]] = []
         self._open: set[str] = set()
+        self._given_up: set[str] = set()
+        self.gave_up: Callable[[], None] = lambda: None
         self._asked = Counter[str]()
         self._failures = Counter[str]()
         self._paused = self._many = False
@@ -80,6 +82,15 @@ class CatchUp:
         if cause not in self._open:
             self._open.add(cause)
             self._push(cause, at)
+
+    def is_fetching(self, until: Instant) -> bool:
+        """Whether a delivery that GitHub sent ``until`` then is missing, and can still be had."""
+        state = self._context.state
+        oldest = self._context.now - kept(state)
+        return any(
+            oldest <= missed.at <= until and cause not in self._given_up
+            for cause, missed in state.missed.items()
+        )
 
     @contextmanager
     def paused(self) -> Iterator[None]:
@@ -158,6 +169,7 @@ class CatchUp:
                 await self._ask(cause, missed, context.limits.reconcile)
             else:
                 context.warn(f"{cause} is missing, and did not come again: {refusal}")
+                self._give_up(cause)
             return None
 
     async def _ask(self, cause: str, missed: DeliveryMissed, wait: Duration) -> None:
@@ -182,6 +194,11 @@ class CatchUp:
             self._forget(cause)
         else:
             self._context.warn(f"{cause} is missing, and its payload is refused with {status}")
+            self._give_up(cause)
+
+    def _give_up(self, cause: str) -> None:
+        self._given_up.add(cause)
+        self.gave_up()
 
     async def _ignore(self, cause: str) -> None:
         await self._context.propose(Reconciled(Instant(0), ignored=True), cause)

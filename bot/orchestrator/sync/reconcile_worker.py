@@ -7,8 +7,10 @@ from collections.abc import Callable
 
 from bot.errors import Outage
 from bot.frozen import dataclass
+from bot.github.reader import NotOffered
 from bot.github.reconcile import Attempt, Comparison, Window, reconcile
 from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.catch_up import CatchUp, Receive
 from bot.record.payload import DeliveryMissed, Reconciled, cause_of
 from bot.state.deliveries import kept, lost
@@ -20,6 +22,8 @@ SECOND = 1_000
 MARK_EVERY = Duration(3_600_000)
 """How often the progress is logged if nothing is missing."""
 MARK = "reconcile"
+FIRST_TERM = 1
+"""No absence came before it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,23 +50,39 @@ class ReconcileWorker:
         self._inbox = inbox
         self._seen_to = self._told = Instant(0)
         self._catch_up = CatchUp(context, inbox.holds, inbox.receive)
+        self._listed_at: Instant | None = None
+        """All that GitHub sent before then has arrived, or is logged as missing."""
+        self._awaited: list[Attempt] = []
+        """Sent before the last absence ended, but too young to count as missing."""
+        self._has_list = True
+        self._moved = Signal(context.scheduler)
+        self._catch_up.gave_up = self._moved.set
 
     async def run(self) -> None:
         """Check GitHub's list regularly. Some servers have none: then lost webhooks stay lost."""
         context = self._context
         catching_up = context.scheduler.start(self._catch_up.run())
+        context.scheduler.start(self._report_freshness())
+        resumed = context.watch(lambda _: context.since)
         failures = 0
         # what was lost right before the term is too young for the first check
         pause = Duration(min(context.limits.reconcile, context.limits.grace + SECOND))
         while True:
             due, pause = Instant(context.now + pause), context.limits.reconcile
+            began, since = context.now, context.freshness.since
             try:
                 looked = await self._look()
             except Outage as outage:
+                if isinstance(outage, NotOffered):  # waiting would not help
+                    self._awaited = []
+                    self._note_listed(began)
+                context.freshness.trouble = str(outage)
                 due, failures = context.put_off("deliveries", str(outage), failures), failures + 1
             else:
-                failures = 0
+                failures, context.freshness.trouble = 0, None
                 if looked is None:
+                    self._has_list = False
+                    self._moved.set()
                     catching_up.cancel()
                     context.notices.note(
                         "list of deliveries", "GitHub answered 404, so lost webhooks stay lost"
@@ -70,7 +90,30 @@ class ReconcileWorker:
                     await self._mark(context.now)
                     return
                 await self._report(looked)
-            await context.scheduler.sleep_until(due)
+                self._awaited = [attempt for attempt in looked.awaited if attempt.at < since]
+                if self._awaited:
+                    due = min(due, Instant(began + context.limits.grace + SECOND))
+                self._note_listed(began)
+            if due > context.now:
+                await resumed.wait(due)
+
+    def _note_listed(self, began: Instant) -> None:
+        self._listed_at = began
+        self._moved.set()
+
+    async def _report_freshness(self) -> None:
+        """Report all repositories as read once the webhooks of the last absence are in the log."""
+        context, freshness = self._context, self._context.freshness
+        context.watch(lambda state: state if self._awaited else state.missed, self._moved)
+        context.watch(lambda _: context.since, self._moved)
+        while True:
+            self._awaited = [attempt for attempt in self._awaited if not self._inbox.here(attempt)]
+            is_waiting = self._awaited or self._catch_up.is_fetching(freshness.since)
+            if not self._has_list:
+                freshness.note_read(None, context.now)
+            elif self._listed_at is not None and not is_waiting:
+                freshness.note_read(None, self._listed_at)
+            await self._moved.wait()
 
     def missed(self, cause: str, at: Instant) -> None:
         """Called when a delivery that GitHub sent ``at`` that time is logged as missing."""
@@ -82,7 +125,7 @@ class ReconcileWorker:
         again = max(checked - limits.overlap, min(checked, self._began()))
         since = Instant(max(again, context.now - kept(context.state)))
         window = Window(since, Instant(context.now - limits.grace), limits.grace)
-        if window.since >= window.before:
+        if window.since >= window.before and context.term == FIRST_TERM:
             return Comparison((), since)
         return await reconcile(window, self._inbox.here, context.send)
 

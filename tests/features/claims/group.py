@@ -33,6 +33,7 @@ class Member(Life):
             self._start(self.replica.shell.run(self.replica.state.applied))
 
     def lead(self) -> None:
+        self.replica.freshness.listeners.append(self._relay_freshness)
         term = Term(self._history.vote().term + 1)
         self._history.write(Change(vote=Vote(term)))
         self._commit(self._write(Proposal(TERM_STARTED, REPLICA, b"")))
@@ -68,6 +69,20 @@ class Member(Life):
         self._copy(index)
         for member in self._group.members:
             self._group.later(member.lag, partial(member._copy, index))
+        self._relay_freshness()
+
+    def _relay_freshness(self) -> None:
+        for member in self._group.members[1:]:
+            self._group.later(member.lag, member._ask_leader)
+
+    def _ask_leader(self) -> None:
+        """In place of ``FreshnessRelay``, which needs a network."""
+        leader, *followers = self._group.members
+        if self in followers:
+            report = leader.replica.freshness.report_to_members()
+            with self._events.running():
+                self.replica.freshness.hear_leader(report)
+            self._events.turn()
 
     def _copy(self, upto: Index) -> None:
         if upto > self._tail.head:

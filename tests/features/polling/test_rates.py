@@ -7,15 +7,18 @@ from functools import cache
 import pytest
 import yaml
 
+from bot.features.claims.runs import arguments as runs
 from bot.features.polling.schedule import OTHER_LISTS, plan, slow_down
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
-from bot.orchestrator.runtime.limits import Polling
+from bot.messaging.tokens import OPERATOR
+from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
+from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import policy, seeded_store
-from tests.replica.virtual import Life
+from tests.replica.virtual import Course, Life
 
 REPOSITORIES = 200
 NOW = Instant(100 * DAY)
@@ -183,3 +186,44 @@ def test_the_plan_stays_within_the_affordable_requests(affordable):
     turns = plan(changed, slow_down(Polling(), affordable), NOW)
     rate = sum(MINUTE / t.items + OTHER_LISTS * MINUTE / t.others for t in turns.values())
     assert affordable / 2 <= rate <= max(1, affordable)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("user", "restarts"), [("gerivdb", False), (None, True)], ids=["token-sleep", "App-restart"]
+)
+def test_work_goes_on_soon_after_a_night(user, restarts, monkeypatch) -> None:
+    """Each request takes 100 ms. The work, and its blocker that was closed overnight, are in the last repositories."""
+    _answer_after(monkeypatch, 100)
+    store = _account()
+    tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
+    chosen = policy(
+        owners=["gerivdb"],
+        adopted=["gerivdb"],
+        repositories={},
+        master_issues=["gerivdb/r0#1"],
+        agent_rules={"label": "agent-ready"},
+    )
+    harness = AgentHarness(
+        chosen,
+        store=replace(store, user_tokens=store.user_tokens.update(tokens)),
+        course=Course(limits=Limits(polling=Polling()), token=user and f"ghp_{user}"),
+    )
+    harness.run(harness.request(OPERATOR, runs.Enroll("coder")))
+    harness.say("gerivdb", "r199#3", "Depends on gerivdb/r198#2")
+    for name, number in (("r199", 3), ("r197", 2)):
+        harness.act(acts.AddLabel("gerivdb", RepoName("gerivdb", name), number, "agent-ready"))
+    harness.wait(3 * MINUTE).flow()
+    for number in range(REPOSITORIES):
+        harness.act(acts.CloseIssue("gerivdb", RepoName("gerivdb", f"r{number}"), 2))
+    woke = harness.now = Instant(harness.now + 10 * HOUR)
+    if restarts:
+        harness.die()
+
+    answer = harness.run(harness.request(OPERATOR, runs.Next("coder", "laptop", wait=50)))
+    started = (harness.now - woke) / 1000
+    while harness.replica.freshness.find_staleness(harness.state.repositories):
+        assert harness.wait(500).now < woke + 5 * MINUTE
+    print(f"\nwork goes on after {started} s; all is read after {(harness.now - woke) / 1000} s")
+    assert answer.job.item == "gerivdb/r199#3"
+    assert started <= 15

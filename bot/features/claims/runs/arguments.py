@@ -225,13 +225,17 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):
-    """``stop``: end the agent, push nothing, and report this ending. What is left may grow or shrink."""
+    """``stop``: end the agent, push nothing, and report this ending. What is left may grow or shrink.
+
+    ``stale``: why the bot cannot tell yet whether the work is still wanted. Start no agent and publish nothing then.
+    """
 
     slots: int | None = None
     stop: Ending | None = None
     message: str = ""
     seconds_left: float | None = None
     dollars_left: float | None = None
+    stale: str = ""
 
 
 class End(Arguments, frozen=True, omit_defaults=True):

@@ -19,7 +19,7 @@ READS, AGAIN, RUNNER = Effect.READS, Effect.IDEMPOTENT, Right.RUNNER
 
 ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _runs(bot).enroll, AGAIN)
 IS_PLAN = Operation(
-    "runs.is_plan", types.IsPlan, bool, lambda bot: _runs(bot).is_plan, READS, RUNNER
+    "runs.is_plan", types.IsPlan, bool, lambda bot: _runs(bot).is_plan, READS, RUNNER, slow=True
 )
 INSPECT = Operation(
     "runs.inspect",

@@ -4,10 +4,12 @@ import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict, replace
+from functools import partial
 from hashlib import sha256
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
+from bot.api.staleness import StaleWork
 from bot.errors import Outage, UserMistake
 from bot.features.claims.teams.fit import MOST_SKILLS
 from bot.features.claims.teams.model import Assignment, AssignTasks, FormTeam
@@ -32,6 +34,7 @@ from bot.state.feature_tables.agents import all_agents, profiles, user_of
 from bot.state.model import State
 from bot.text.skills import digest, skill_in
 from bot.vocabulary import DAY, Instant, IssueId, IssueRef
+from bot.work.status import for_readers
 
 DURATION = DAY
 FRESH = 60_000
@@ -49,6 +52,8 @@ class Staffing:
         self.roster, self._planner = roster, planner
         self._access, self._ports = roster.access, roster.calls.ports
         self._offering = asyncio.Lock()
+        self._freshness = roster.calls.replica.freshness
+        self._stale = StaleWork(self._freshness)
 
     async def run(self, leading: Callable[[], bool]) -> None:
         """Until it is cancelled. It looks only at the state, so a new leader goes on where the last one stopped."""
@@ -68,6 +73,9 @@ class Staffing:
         """End the offers that are over, and assign again if the roster has changed or somebody is overbooked."""
         await self._end()
         if not (rounds := sorted(ROUNDS.of(self._access.state()).items())):
+            return
+        staleness = self._freshness.find_staleness(self._access.state().repositories)
+        if staleness and not staleness.is_lasting:
             return
         roster = _roster_digest(self._access.state())
         if any(one.roster != roster for _, one in rounds):
@@ -98,10 +106,20 @@ class Staffing:
 
     async def _input(self, *plans: IssueId) -> TeamInput:
         candidates = await self.roster.candidates()
-        return TeamInput(self._access.state(), candidates, *plans)
+        state = self._access.state()
+        is_stale = partial(self._stale.is_stale, work=for_readers(state, None))
+        return TeamInput(state, candidates, *plans, is_stale=is_stale)
+
+    async def _find_plan(self, caller: Caller, words: str | None) -> IssueId:
+        """Find the plan that is asked for. Raises Outage if ecos is still catching up with its work."""
+        plan = None if words is None else caller.item(words)
+        staleness = await self._stale.wait(partial(self._stale.check_plan, caller, plan))
+        if staleness and not staleness.is_lasting:
+            raise Outage(f"{staleness.message} Try again in a minute")
+        return plan or ALL_WORK
 
     async def form(self, caller: Caller, asked: FormTeam) -> JsonObject:
-        plan = ALL_WORK if asked.issue is None else caller.item(asked.issue)
+        plan = await self._find_plan(caller, asked.issue)
         given = await self._input(plan)
         workers = given.workers_with(offered=())
         team = await self._planner.form_team(workers, given.tasks, given.distances(), asked.wanted)
@@ -118,7 +136,7 @@ class Staffing:
         return _about(caller, plan, given) | asdict(team) | skills | {"members": members}
 
     async def assign(self, caller: Caller, asked: AssignTasks) -> JsonObject:
-        plan = ALL_WORK if asked.issue is None else caller.item(asked.issue)
+        plan = await self._find_plan(caller, asked.issue)
         async with self._offering:
             if asked.apply:
                 await self._end()

@@ -2,7 +2,7 @@
 repositories."""
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
@@ -42,13 +42,19 @@ class TeamInput:
     ``offers``: those that an assignment replaces. ``left_out``: how many ready items are beyond the limit.
     """
 
-    def __init__(self, state: State, candidates: Sequence[Candidate], *plans: IssueId) -> None:
+    def __init__(
+        self,
+        state: State,
+        candidates: Sequence[Candidate],
+        *plans: IssueId,
+        is_stale: Callable[[IssueId], bool] = lambda _: False,
+    ) -> None:
         self._state, self.candidates = state, candidates
         self._seen_by = cache(lambda sees: Work(state, sees.__contains__))
         self.names = skill_names(state)
         self.scopes = {plan: _scope(plan, state) for plan in plans}
         within = set[IssueId]().union(*self.scopes.values())
-        ready = [one for one in _ready(state) if one.item in within]
+        ready = [one for one in _ready(state) if one.item in within and not is_stale(one.item)]
         self.left_out = len(ready[MOST_TASKS:])
         self.items = {str(ref_of(state, one.item)): one.item for one in ready[:MOST_TASKS]}
         equals = groupby(ready[:MOST_TASKS], Ranked.urgency)

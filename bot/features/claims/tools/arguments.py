@@ -53,6 +53,7 @@ class ReadyList(_Skipped):
     taken: list[ItemRow]
     counts: dict[str, int]
     ready: list[ItemRow]
+    stale: NotRequired[str]
 
 
 class Next(Arguments, frozen=True):
@@ -80,6 +81,7 @@ class NextOutcome(Outcome, total=False):
     taken: int
     blocked: int
     skipped: dict[str, int]
+    stale: str
 
 
 class Claim(Arguments, frozen=True):
@@ -159,6 +161,7 @@ class ContextReport(ItemRow, total=False):
     sessions: list[JsonObject]
     session_notes: list[ContextEntry]
     untrusted: list[ContextEntry]
+    stale: str
     left_out: dict[str, int | str]
 
 

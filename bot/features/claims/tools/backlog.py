@@ -10,6 +10,7 @@ from operator import itemgetter
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
+from bot.api.staleness import StaleWork
 from bot.features.claims.barriers import Barrier, Barriers
 from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
 from bot.features.claims.repairs.facts import RepairNoted
@@ -20,6 +21,7 @@ from bot.features.claims.tools.repairs import repairable, repairs_for, why_repai
 from bot.features.claims.tools.screening import Screening, explained
 from bot.features.claims.tools.waiting import WaitingCalls
 from bot.messaging.events.formats import timestamp
+from bot.orchestrator.runtime.freshness import Freshness
 from bot.record.payload import Decided, Payload
 from bot.record.policy import AgentRules
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, closed_by
@@ -46,9 +48,12 @@ deals with them, or ecos restarts."""
 class Backlog:
     """Call :meth:`folded` with each entry of the log."""
 
-    def __init__(self) -> None:
+    def __init__(self, freshness: Freshness | None = None) -> None:
         self._boards: dict[frozenset[RepoId], Board] = {}
         self.waiting = WaitingCalls()
+        self.stale = StaleWork(freshness)
+        if freshness is not None:
+            freshness.listeners.append(self.waiting.note_change)
         self.screening = Screening()
         self._asked = Counter[IssueId]()
         self._released: dict[str, deque[IssueId]] = {}
@@ -103,7 +108,7 @@ class Backlog:
             )
             if asked or one.item in skipped or not wanted.has(one.item, state):
                 continue
-            if skip(one.item) or barrier(one.item):
+            if skip(one.item) or barrier(one.item) or self.stale.is_stale(one.item, board.work):
                 continue
             if one.item in others:
                 best = min(best, (1, one), key=itemgetter(0))
@@ -176,6 +181,7 @@ def _has_new_request(noted: RepairNoted, before: State) -> bool:
 async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.ReadyList:
     """It only reads, so it also answers from the data folder of a scan."""
     plan, wanted = await scope(caller, asked)
+    staleness = backlog.stale.check_plan(caller, plan, wanted.repos)
     candidates = backlog.sorted(caller, plan, wanted).ready
     await backlog.screening.learn(caller, (rank.item for rank in candidates))
     (found, barriers), claims = backlog.screened(caller, plan, wanted), CLAIMS.of(caller.state)
@@ -192,6 +198,8 @@ async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.R
     }
     if barriers:
         listed["skipped"], listed["message"] = explained(backlog.screening, caller, barriers)
+    if staleness:
+        listed["stale"] = staleness.message
     return listed
 
 

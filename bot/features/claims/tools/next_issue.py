@@ -6,6 +6,7 @@ from typing import cast
 
 from bot.api.arguments import Outcome
 from bot.api.caller import Caller, caller_of
+from bot.api.staleness import SHORT_WAIT, STALE
 from bot.errors import Outage, UserMistake
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
@@ -35,7 +36,8 @@ class NextIssue:
         (plan, wanted), lasting = await scope(caller, asked), duration_of(asked.lasting)
         if claimed := await self._claim_best(caller, (plan, wanted), lasting, set()):
             return claimed
-        if asked.wait:
+        staleness = self._backlog.stale.check_plan(caller, plan, wanted.repos)
+        if asked.wait or (staleness and not staleness.is_lasting):
             return await self._wait(caller, asked, token)
         return self._nothing_ready(caller, plan, wanted)
 
@@ -44,7 +46,7 @@ class NextIssue:
     ) -> tools.NextOutcome:
         """Each look has the caller's present rights. What was refused is tried again only after a change."""
         waiting, clock = self._backlog.waiting, asyncio.get_running_loop().time
-        end, recheck = clock() + asked.wait, clock() + RECHECK
+        end, recheck = clock() + (asked.wait or SHORT_WAIT), clock() + RECHECK
         within, lasting = await scope(caller, asked), duration_of(asked.lasting)
         tried, changes = set[IssueId](), waiting.changes
         with waiting.joined(caller.holder.agent) as turn:
@@ -59,8 +61,11 @@ class NextIssue:
                     tried, changes = set(), waiting.changes
                 if claimed := await self._claim_best(caller, within, lasting, tried):
                     return claimed
-                if clock() >= end:
-                    return self._nothing_ready(caller, *within)
+                if clock() >= end or not asked.wait:
+                    outcome = self._nothing_ready(caller, *within)
+                    is_settled = "stale" not in outcome and waiting.changes == changes
+                    if clock() >= end or is_settled:
+                        return outcome
                 if clock() >= recheck:
                     recheck = clock() + RECHECK
                     await self._renew(caller.claims())
@@ -111,4 +116,7 @@ class NextIssue:
         if barriers:
             outcome["skipped"], advice = explained(self._backlog.screening, caller, barriers)
             outcome["message"] += f" {advice}"
+        if staleness := self._backlog.stale.check_plan(caller, plan, wanted.repos):
+            outcome["reason"], outcome["stale"] = STALE, staleness.message
+            outcome["message"] = f"{staleness.message} Work there waits: call again, with `wait`."
         return outcome

@@ -1,6 +1,7 @@
 """The handlers of the tools for claims. They check rights and sizes; who gets a claim is decided in the log."""
 
 import asyncio
+import json
 from collections.abc import Mapping
 from functools import partial
 from typing import cast
@@ -8,6 +9,7 @@ from typing import cast
 from bot.api.arguments import Outcome, checked, success
 from bot.api.caller import Caller, claims_of
 from bot.api.calls import Calls
+from bot.api.staleness import STALE
 from bot.errors import UserMistake
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
@@ -62,9 +64,10 @@ class ClaimTools:
     def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear, tokens: Grants) -> None:
         self._calls = ClaimCalls(calls)
         self.holds = HoldTools(calls, self._refused_holder)
-        self.backlog = Backlog()
+        self.backlog = Backlog(calls.replica.freshness)
         self.folded, self.released = self.backlog.folded, self.backlog.released
-        self.ready, self.context = partial(ready, self.backlog), partial(context, sessions)
+        self.ready = partial(ready, self.backlog)
+        self._sessions = sessions
         self.next, self.inbox = (
             NextIssue(self.backlog, self._take, self.renew, tokens).next,
             partial(inbox, feed, RecentFeedback()),
@@ -83,6 +86,25 @@ class ClaimTools:
             if counts and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder))
 
+    async def context(self, caller: Caller, asked: tools.Context) -> tools.ContextReport:
+        staleness = self.backlog.stale.check_item(caller, caller.item(asked.item))
+        if staleness is None:
+            return await context(self._sessions, caller, asked)
+        size = asked.size - len(json.dumps({"stale": staleness.message}))
+        report = await context(
+            self._sessions, caller, tools.Context(asked.item, size, asked.untrusted)
+        )
+        report["stale"] = staleness.message
+        return report
+
+    async def _refuse_if_stale(self, caller: Caller, item: IssueId) -> Outcome | None:
+        """Wait a moment for ecos to catch up with ``item``. Returns the refusal if it has not."""
+        stale = self.backlog.stale
+        if (staleness := await stale.wait(partial(stale.check_item, caller, item))) is None:
+            return None
+        message = f"{staleness.message} Nothing was done: call again later."
+        return success(message, caller.status(item)) | {"ok": False, "reason": STALE}
+
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
         item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
         token = None if asked.token is None else Index(asked.token)
@@ -92,6 +114,8 @@ class ClaimTools:
         renewal = WorkCalled(item, Verb.RENEW, caller.holder, token, lasting)
         if token and not lapsed(renewal, caller.state):
             return await self._answer(caller, renewal, "You still hold {}.")
+        if refused := await self._refuse_if_stale(caller, item):
+            return refused
         with self.backlog.asking(item):
             row = await caller.titled(item)  # first, so that GitHub delays no token
             result = await self._take(caller, item, lasting, token)
@@ -159,6 +183,8 @@ class ClaimTools:
                     "to say that it is not planned, give a note with the reason, and no pull request"
                 )
             return await self.holds.post(caller, item, asked.token, note, not_planned=True)
+        if not asked.pull_request and (refused := await self._refuse_if_stale(caller, item)):
+            return refused
         pull = pull_for(caller, item, asked.pull_request)
         unposted = why_unposted(caller, note, item.repo) if note else None
         posted = bool(note) and unposted is None

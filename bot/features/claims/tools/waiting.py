@@ -40,6 +40,9 @@ class WaitingCalls:
             isinstance(fact, _NO_NEWS) for fact in payload.facts
         ):
             return
+        self.note_change()
+
+    def note_change(self) -> None:
         self.changes += 1
         self.wake()
 

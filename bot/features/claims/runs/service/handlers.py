@@ -3,9 +3,11 @@
 from collections import deque
 from contextlib import suppress
 from dataclasses import replace as replace_fields
+from functools import partial
 
 from bot.api.caller import Caller, caller_of
 from bot.api.calls import Calls
+from bot.api.staleness import LONG_WAIT
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import AgentChanged
@@ -26,6 +28,7 @@ from bot.frozen import replace
 from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR, Grants
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.runtime.freshness import Staleness
 from bot.record.clients import NOT_STARTED, Ending, Grant
 from bot.record.policy import AGENT_NAME, Agent
 from bot.state.feature_tables.agents import agent_named
@@ -55,7 +58,7 @@ COST_STEPS = 20
 class RunService:
     def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants, group: Group) -> None:
         self._calls, self._starter = calls, Starter(calls, tools.backlog, tokens)
-        self._context = tools.context
+        self._context, self._stale = tools.context, tools.backlog.stale
         self.folded = self._starter.conflicts.folded
         self.reports = Reports()
         self._report = group.at_all("runs.report", Report, self.reports.put)
@@ -69,12 +72,28 @@ class RunService:
 
     async def is_plan(self, caller: Caller, asked: types.IsPlan) -> bool:
         """A runner asks once, so that a plan whose parts are removed never becomes its work."""
-        return requesting.is_plan(caller.item(asked.item), caller.work())
+        item = await self._find_fresh_item(caller, asked.item)
+        return requesting.is_plan(item, caller.work())
 
     async def inspect(self, caller: Caller, asked: types.Inspect) -> types.Inspection:
-        issues = requesting.list_issues_to_run(caller.item(asked.item), caller.work())
+        item = await self._find_fresh_item(caller, asked.item)
+        issues = requesting.list_issues_to_run(item, caller.work())
         candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
         return types.Inspection(caller.state.policy.agent_rules.label, tuple(candidates))
+
+    async def _find_fresh_item(self, caller: Caller, words: str) -> IssueId:
+        """Find the item once ecos has caught up with it: it may be new. Raises UserMistake or Outage."""
+
+        def check() -> Staleness | None:
+            try:
+                return self._stale.check_plan(caller, caller.item(words))
+            except UserMistake:
+                return self._stale.check_plan(caller, None)
+
+        staleness = await self._stale.wait(check, LONG_WAIT)
+        if staleness and not staleness.is_lasting:
+            raise Outage(f"{staleness.message} Try again in a minute")
+        return caller.item(words)
 
     async def request(self, caller: Caller, asked: types.Request) -> str:
         """Only the terminal has this right. Returns the issue's name."""
@@ -92,6 +111,7 @@ class RunService:
             caller = replace_fields(caller, holder=Holder(_name(asked.profile)), for_terminal=True)
         else:
             caller = await _agent(caller, asked.profile)
+        await self._stale.wait(partial(self._starter.find_staleness, caller, asked))
         found = await self._starter.preview(caller, asked)
         contexts = [
             {**await self._context(_child(caller, job), Context(job.item, types.CONTEXT_SIZE))}
@@ -114,9 +134,11 @@ class RunService:
             if _is_news(booking, new) and not _interruption(caller, booking):
                 await self._calls.decide(call)
             overtaken = await self._overtaken(caller, booking)
-            changed = await self._starter.issue_changes.find_stop(
-                caller, booking, asked.text_digest
-            )
+            staleness = self._stale.check_item(caller, booking.item)
+            digest = "" if staleness else asked.text_digest
+            changed = await self._starter.issue_changes.find_stop(caller, booking, digest)
+            # The machine may have slept while GitHub was asked.
+            staleness = staleness or self._stale.check_item(caller, booking.item)
             booking = booking_of(profile, token, caller.state)
         slots = dict(budget_of(profile, caller.state, caller.ports.now()).account.chosen).get(
             "slots"
@@ -131,8 +153,20 @@ class RunService:
         stop, message = _interruption(caller, booking) or overtaken or changed or (None, "")
         if stop is None and 0 in (seconds, dollars):
             stop, message = Ending.LIMIT, f"its {'time' if seconds == 0 else 'money'} is used up"
+        if (
+            staleness
+            and staleness.is_lasting
+            and asked.text_digest
+            and stop in (None, Ending.LIMIT)
+        ):
+            stop, message = Ending.PUSH_FAILED, staleness.message.rstrip(".")
         return types.BeatResult(
-            slots=slots, stop=stop, message=message, seconds_left=seconds, dollars_left=dollars
+            slots=slots,
+            stop=stop,
+            message=message,
+            seconds_left=seconds,
+            dollars_left=dollars,
+            stale=staleness.message if staleness and not staleness.is_lasting else "",
         )
 
     async def _overtaken(self, caller: Caller, booking: Booking) -> tuple[Ending, str] | None:

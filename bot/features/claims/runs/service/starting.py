@@ -8,6 +8,7 @@ from msgspec.structs import replace as replace_struct
 
 from bot.api.caller import Caller, caller_of
 from bot.api.calls import Calls
+from bot.api.staleness import STALE
 from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.rules import forbidden
@@ -28,6 +29,7 @@ from bot.features.claims.tools.repairs import repairable
 from bot.features.claims.tools.waiting import PAUSE
 from bot.frozen import replace
 from bot.messaging.tokens import Grants, digest_of, new_token
+from bot.orchestrator.runtime.freshness import Staleness
 from bot.record.clients import BASE_FAULTS
 from bot.record.kind import Fact
 from bot.record.text import Text
@@ -89,7 +91,15 @@ class Starter:
             await self._backlog.screening.learn_right(caller, author, repo)
         if choice.outsiders:
             why = self._choice(caller, asked, is_preview=is_preview).why_nothing()
+        if why[0] == "nothing-ready" and (staleness := self.find_staleness(caller, asked)):
+            return STALE, f"Work waits, since {staleness.message}"
         return why
+
+    def find_staleness(self, caller: Caller, asked: types.Next) -> Staleness | None:
+        """Find what ecos must read before it knows whether there is work for this request."""
+        named = asked.issue or asked.plan
+        repos = None if caller.works == caller.sees else caller.works
+        return self._backlog.stale.check_plan(caller, caller.item(named) if named else None, repos)
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         """Each look has the caller's present rights."""
@@ -99,10 +109,14 @@ class Starter:
             self.declared[caller.holder.agent] = settings_of(asked.limits)
         with waiting.joined(caller.holder.agent) as turn:
             while not waiting.closed:
-                rung = turn.rung
-                job = await self._resumed(caller) or await self._start(caller, asked)
-                if job is not None or clock() >= end:
-                    return await self._result(caller, asked, job)
+                rung, job = turn.rung, None
+                is_last_look = clock() >= end
+                # Before the look, since ecos may catch up just after it.
+                staleness = self.find_staleness(caller, asked) if is_last_look else None
+                if not self._must_wait_to_resume(caller, asked):
+                    job = await self._resumed(caller) or await self._start(caller, asked)
+                if job is not None or is_last_look:
+                    return await self._result(caller, asked, job, staleness)
                 look = self._may_start(caller, asked) and self.conflicts.next_look(caller)
                 pause = (look - caller.ports.now()) / 1000 if look else RECHECK
                 await turn.wait(rung, max(PAUSE, min(end - clock(), pause, RECHECK)))
@@ -111,6 +125,13 @@ class Starter:
                 if token and self._tokens.named(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
         raise Outage("ecos stops, and nothing was started: call again")
+
+    def _must_wait_to_resume(self, caller: Caller, asked: types.Next) -> bool:
+        """A slot that is leaving gets its attempt at once, to give it back."""
+        booking = self._booking(caller)
+        if booking is None or not self._may_start(caller, asked):
+            return False
+        return self._backlog.stale.is_stale(booking.item, caller.work())
 
     def _slots(self, caller: Caller, asked: types.Next) -> int:
         """A runner that asks for none is leaving."""
@@ -121,7 +142,7 @@ class Starter:
         return asked.slot <= self._slots(caller, asked)
 
     async def _result(
-        self, caller: Caller, asked: types.Next, job: types.Job | None
+        self, caller: Caller, asked: types.Next, job: types.Job | None, staleness: Staleness | None
     ) -> types.NextResult:
         slots, profile = self._slots(caller, asked), caller.holder.agent
         if job is not None:
@@ -131,11 +152,12 @@ class Starter:
         if self._may_start(caller, asked):
             reason, message = await self._why_nothing(caller, asked)
         busy = account_of(profile, caller.state).running or self._starting[profile]
-        looks = reason == "nothing-ready" or (
+        looks = reason in ("nothing-ready", STALE) or (
             reason in ("backoff", "paused")
             and not self._choice(caller, asked).budget.obstacle(asked.runner)
         )
-        unsure = looks and bool(self.conflicts.next_look(caller))
+        is_catching_up = staleness is not None and not staleness.is_lasting
+        unsure = looks and (is_catching_up or bool(self.conflicts.next_look(caller)))
         if looks and (unshown := self._passed_over(caller)):
             message = f"{message} {min(unshown.values())}, so its repair waits."
             unsure = True
@@ -235,7 +257,7 @@ class Starter:
             return None
         pull, secret = repairable(caller, item), new_token()
         job = await self._offered(caller, item, pull)  # first, so that GitHub delays no token
-        if job is None:
+        if job is None or self._backlog.stale.is_stale(item, caller.work()):
             return None
         call, texts = self._call(caller, asked, item, pull)
         if not _decide_start(caller, call, caller.state):

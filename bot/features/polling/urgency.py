@@ -1,0 +1,28 @@
+"""Which repositories are read first after a start, a sleep or an outage. Pure."""
+
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.run_requests import lacks_label
+from bot.state.model import State
+from bot.vocabulary import RepoId
+from bot.work.order import open_items, sort_out
+from bot.work.reasons import Status
+from bot.work.sources import list_sources
+from bot.work.status import for_readers
+
+
+def rank_repositories(state: State) -> dict[RepoId, int]:
+    """Number the repositories that work waits for: running work, then what agents may take, then other work.
+
+    Those of an issue's plans and blockers follow its own at once, so that the best issue can start early.
+    Blocked issues follow the ready ones: their blockers may have ended meanwhile.
+    """
+    work, claims = for_readers(state, None), CLAIMS.of(state)
+    running = sorted(claims, key=lambda item: (claims[item].until is None, item))
+    backlog = sort_out(open_items(work), work)
+    waiting = [*(rank.item for rank in backlog.ready), *sorted(backlog.having(Status.BLOCKED))]
+    waiting.sort(key=lambda item: lacks_label(item, state))
+    ranks: dict[RepoId, int] = {}
+    for item in (*running, *waiting):
+        for repo in list_sources(item, work):
+            ranks.setdefault(repo, len(ranks))
+    return ranks

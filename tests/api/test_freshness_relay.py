@@ -1,0 +1,37 @@
+"""A member of a group learns from its leader which repositories are stale."""
+
+import asyncio
+from types import SimpleNamespace
+
+import pytest
+
+from bot.api.freshness_relay import FreshnessRelay
+from bot.messaging.group import Group
+from bot.orchestrator.runtime.freshness import LeaderReport
+from bot.system.tasks import cancel, wait_for
+
+
+@pytest.mark.anyio
+async def test_the_report_of_the_leader_reaches_a_follower():
+    report = LeaderReport(2, ((7, "not read again yet"),), (7,))
+    served, heard = {}, asyncio.Queue()
+    freshness = SimpleNamespace(report_to_members=lambda: report, hear_leader=heard.put_nowait)
+    replica = SimpleNamespace(freshness=freshness, state=SimpleNamespace(term=2))
+
+    def join(name):
+        group = Group()
+        relay = FreshnessRelay(lambda: replica, group)
+        peers = SimpleNamespace(
+            me=SimpleNamespace(replica=name),
+            serve=lambda topic, handler: served.update({(name, topic): handler}),
+            ask=lambda to, topic, body: served[to, topic](None, body),
+        )
+        group.join(SimpleNamespace(leader="first", peers=peers))
+        return relay
+
+    join("first")
+    asking = asyncio.create_task(join("second").run())
+    try:
+        assert await wait_for(heard.get(), 30) == report
+    finally:
+        await cancel(asking)

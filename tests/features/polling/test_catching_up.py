@@ -1,0 +1,192 @@
+"""After a start, a sleep or an outage, no work is given out or published before its repositories are read again."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.errors import Outage
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.teams.model import AssignTasks
+from bot.features.claims.tools.arguments import Claim, Context, Done, Next, Ready
+from bot.github.port import Answer
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.record.clients import Ending
+from bot.vocabulary import HOUR, Duration, Instant
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.group import GroupHarness
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.runs.crew import PROFILE, RunHarness
+from tests.features.polling.test_away import failing
+from tests.replica.harness import place, seeded_store
+from tests.replica.virtual import Course
+
+NIGHT = 10 * HOUR
+BROKEN = Answer(502, {}, None)
+
+
+class Laptop(RunHarness):
+    """One ready issue in a plan. ``token``: a user's. ``polls``: otherwise webhooks come."""
+
+    def __init__(self, token="ghp_anna", polls=True):
+        store = seeded_store()
+        tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
+        store = replace(store, user_tokens=store.user_tokens.update(tokens))
+        limits = Limits(polling=Polling(), asleep=Duration(3 * MINUTE)) if polls else Limits()
+        super().__init__(course=Course(limits=limits, token=token), store=store)
+
+    def settle(self):
+        self.wait(100_000 if self.course.limits.polling else 0).flow()
+
+    def sleep(self, duration):
+        self.now = Instant(self.now + duration)
+
+    def close(self, item):
+        self.act(acts.CloseIssue("anna", place(item).repo, place(item).number))
+
+    def check_before_push(self, job):
+        return self.ask(runs.Beat(PROFILE, job.token, 1, text_digest=job.text_digest))
+
+
+@pytest.mark.parametrize("restarts", [False, True], ids=["sleep", "restart"])
+def test_an_issue_that_was_closed_overnight_is_not_given_out(restarts):
+    laptop = Laptop()
+    laptop.close(laptop.issue)
+    laptop.sleep(NIGHT)
+    if restarts:
+        laptop.die()
+
+    early = laptop.next()
+    assert (early.job, early.reason, early.more) == (None, "stale", True)
+    assert laptop.call("ada", Next(laptop.plan))["reason"] == "nothing-ready"
+    late = laptop.next()
+    assert (late.job, late.reason, late.more) == (None, "nothing-ready", False)
+
+
+def test_a_waiting_call_gets_its_issue_as_soon_as_the_repository_is_read():
+    laptop = Laptop()
+    laptop.sleep(NIGHT)
+    woke = laptop.now
+
+    assert laptop.call("ada", Next(laptop.plan, wait=50))["token"]
+    assert laptop.now - woke < 5_000
+
+
+def test_work_waits_while_the_repository_of_a_finished_blocker_fails():
+    laptop = Laptop()
+    blocker = laptop.open("anna", "FLUENCE", "First")
+    laptop.say("anna", laptop.issue, f"Depends on gerivdb/{blocker}")
+    laptop.close(blocker)
+    laptop.settle()
+    laptop.sleep(NIGHT)
+
+    with failing(BROKEN, "/FLUENCE/issues"):
+        refused = laptop.call("ada", Claim(laptop.issue))
+        assert refused["reason"] == "stale"
+        assert "gerivdb/FLUENCE" in refused["message"]
+        assert "502" in laptop.call("ada", Ready(laptop.plan))["stale"]
+        assert "502" in laptop.call("ada", Context(laptop.issue))["stale"]
+        assert laptop.call("ada", Claim("WAZAA#31"))["ok"]
+        assert laptop.next().more
+        given_up = laptop.wait(4 * MINUTE).next()
+        assert (given_up.job, given_up.reason, given_up.more) == (None, "stale", False)
+
+    assert laptop.wait(5 * MINUTE).job()
+    assert "stale" not in laptop.call("ada", Ready())
+
+
+def test_nothing_is_published_after_a_sleep_until_the_plan_is_read_again():
+    laptop = Laptop()
+    job = laptop.job()
+    plan = place(laptop.plan)
+    laptop.act(acts.CloseIssue("anna", plan.repo, plan.number, completed=False))
+    laptop.sleep(NIGHT)
+
+    assert "not read again" in laptop.check_before_push(job).stale
+    answer = laptop.wait(10_000).check_before_push(job)
+    assert (answer.stale, answer.stop) == ("", Ending.STOPPED)
+
+
+def test_a_sleep_is_noticed_while_only_the_clock_of_the_machine_shows_it():
+    laptop = Laptop()
+    job = laptop.job()
+    laptop.replica.freshness._machine = lambda: laptop.now + NIGHT
+
+    assert laptop.check_before_push(job).stale
+    answer = laptop.wait(10_000).check_before_push(job)
+    assert (answer.stale, answer.stop) == ("", None)
+
+
+@pytest.mark.parametrize("away", [5_000, NIGHT])
+def test_missed_webhooks_are_fetched_before_work_is_given_out(away):
+    laptop = Laptop(token=None, polls=False)
+    laptop.close(laptop.issue)
+    laptop.world.advance(laptop.now)
+    for webhook in laptop.world.due_webhooks(Instant(laptop.now + 2_000)):
+        laptop.world.delivered(webhook, 0, laptop.now)
+    laptop.sleep(away)
+    laptop.die()
+
+    assert laptop.next().reason == "stale"
+    assert laptop.call("ada", Next(laptop.plan, wait=50))["reason"] == "nothing-ready"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("token", ["ghp_anna", None], ids=["token", "App"])
+def test_an_outage_holds_back_offers_and_the_closing_of_an_issue(token):
+    laptop = Laptop(token)
+    claim = laptop.call("ada", Claim(laptop.issue))
+    with failing():
+        laptop.wait(2 * MINUTE)
+        assert laptop.call("ada", Done(laptop.issue, claim["token"]))["reason"] == "stale"
+        with pytest.raises(Outage, match="not caught up"):
+            laptop.ask(AssignTasks(apply=True))
+
+    assert laptop.wait(MINUTE).call("ada", Done(laptop.issue, claim["token"]))["ok"]
+
+
+@pytest.mark.long
+def test_an_issue_that_was_opened_overnight_can_be_named_at_once():
+    laptop = Laptop()
+    new = laptop.open("anna", "WAZAA", "New")
+    laptop.sleep(NIGHT)
+
+    (issue,) = laptop.ask(runs.Inspect(new)).issues
+    assert issue.title == "New"
+
+
+@pytest.mark.long
+def test_an_attempt_is_resumed_only_when_its_repository_is_read():
+    laptop = Laptop()
+    laptop.job()
+    laptop.sleep(NIGHT)
+    laptop.die()
+
+    assert laptop.next().job is None
+    assert laptop.job(wait=20).resumed
+
+
+@pytest.mark.long
+def test_the_dashboard_says_when_it_is_stale():
+    laptop = Laptop()
+    visitor = Visitor(laptop)
+    with failing():
+        laptop.wait(2 * MINUTE)
+        assert visitor.json("/")["stale"] is True
+        assert "may be out of date: ecos has not caught up" in visitor.html("/")
+
+    laptop.wait(MINUTE)
+    assert "stale" not in visitor.json("/")
+
+
+@pytest.mark.long
+def test_a_follower_gives_out_nothing_until_its_leader_has_caught_up():
+    group = GroupHarness()
+    with failing(BROKEN, "/app/hook/deliveries"):
+        group.die()
+        group.wait(5_000)
+        refused = group.result(group.begin_at(1, "ada", Claim("WAZAA#31")))
+        assert (refused["reason"], "502" in refused["message"]) == ("stale", True)
+
+    group.wait(MINUTE)
+    assert group.result(group.begin_at(1, "ada", Claim("WAZAA#31")))["ok"]
