@@ -13,7 +13,7 @@ import apsw
 import click
 
 from bot.app import open_ledger
-from bot.cli.admin.log import copy_ledger, copy_sessions, sessions_beside
+from bot.cli.admin.backup_files import copy_ledger, list_databases
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.etcd.founding import check
@@ -21,7 +21,7 @@ from bot.cluster.group.changes import check_seats
 from bot.cluster.group.founding import GroupFolder, found
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted import founding as untrusted
-from bot.config.folder import ledger_in, make_folder, refuse_emptied, sessions_in
+from bot.config.folder import ledger_in, make_folder, refuse_emptied
 from bot.config.group import EtcdAddress, etcd_endpoint, host_and_port, member_name
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
 from bot.config.values import quoted
@@ -238,12 +238,12 @@ def _restore(backup: Path, path: Path, undo: ExitStack) -> None:
             raise Misconfigured(f"{backup}: entry {found.bad} is damaged: use another backup")
         copy_ledger(source, path)
     undo.callback(path.unlink)
-    saved, sessions = sessions_beside(backup), sessions_in(path.parent)
-    if saved.exists():
-        if _is_there(sessions):
-            raise Misconfigured(f"move {sessions}* away, or change ECOS_DATA_DIR")
-        copy_sessions(saved, sessions)
-        undo.callback(sessions.unlink)
+    for database in list_databases(path.parent):
+        if database.beside(backup).exists():
+            if _is_there(database.source):
+                raise Misconfigured(f"move {database.source}* away, or change ECOS_DATA_DIR")
+            database.copy(database.beside(backup), database.source)
+            undo.callback(database.source.unlink)
 
 
 def _is_there(database: Path) -> bool:

@@ -3,21 +3,20 @@
 import os
 import sys
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import closing, suppress
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, BinaryIO
 
-import apsw
 import click
 
+from bot.cli.admin.backup_files import Companion, copy_ledger, list_companions
 from bot.cli.client.ledger import opened_ledger
 from bot.cli.output.formatting import counted, show, show_result
 from bot.cli.terminal import json_option, pass_environment
 from bot.cluster.group.roster import has_joined
-from bot.config.folder import ledger_to_read, sessions_in
 from bot.config.pbft import EXECUTOR_NAME, pbft_name
-from bot.config.variables import data_dir
+from bot.config.saved import with_saved
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.exchange import verify_export
 from bot.log.history import LogCheck
@@ -27,11 +26,13 @@ from bot.orchestrator.runtime.recovery import recover
 from bot.state.fold.evolve import FOLD_VERSION, evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash
-from bot.system.files import replace_file, sync
 from bot.system.private_files import make_private
 
 _SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
 NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_ONE}"
+KEEP_PRIVATE = (
+    "Keep the backup private: it has the texts of your repositories, and the keys of ecos."
+)
 
 
 @click.group("log")
@@ -78,30 +79,21 @@ def export_command(environment: Mapping[str, str], to: str | None) -> None:
 def backup_command(environment: Mapping[str, str], file: str) -> int:
     """Copy the ledger into a new FILE, also while the bot runs, and check the copy.
 
-    The documents of sessions, if there are any, go into FILE.sessions.
+    All else that a restore needs goes beside it, such as FILE.own-writes and FILE.ecos.env. Keep these files private.
     """
-    target = Path(file)
-    sessions = sessions_in(ledger_to_read(data_dir(environment)).parent)
-    beside = sessions_beside(target)
+    target, settings = Path(file), environment
+    with suppress(Misconfigured):  # a mistake in the settings must not cost the ledger
+        settings = with_saved(environment)
+    companions = list_companions(settings)
     with opened_ledger(environment) as history:
-        for path in filter(os.path.lexists, (target, beside)):
+        paths = (target, *(companion.beside(target) for companion in companions))
+        for path in filter(os.path.lexists, paths):
             raise Misconfigured(f"{path} exists already: name a new file")
         owner = history.meta("group")
         member = pbft_name(owner)
         if owner is not None and not member and not has_joined(history.meta("member"), history):
             raise Outage(f"{owner} has not copied the log yet: back up another member")
-        lost = None
-        try:
-            if sessions.exists():  # first, so that the log knows every session and writer in it
-                copy_sessions(sessions, beside)
-        except Outage as error:
-            lost = error
-        try:
-            copy_ledger(history, target)
-        except Outage:
-            with suppress(OSError):
-                beside.unlink()
-            raise
+        saved, lost = _copy_all(history, companions, target)
     with LedgerReader(target) as copy:
         tip, check = copy.tip(), copy.verify()
     if owner is not None:
@@ -109,50 +101,44 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
     show(_sentence(check))
     if member not in (None, EXECUTOR_NAME):
         show("A replica has no documents of eventual sessions: back up the executor for those.")
-    if lost is not None:
-        raise Outage(f"the ledger is saved, but not the sessions: {lost}")
-    if beside.exists():
-        show(f"The sessions are in {beside}: keep both files together.")
-    files = {"file": target, "sessions": beside if beside.exists() else None}
+    for companion in saved:
+        show(f"{companion.beside(target)} has {companion.what}.")
+    show(KEEP_PRIVATE)
+    if lost:
+        raise Outage(f"the ledger is saved, but not {', nor '.join(lost)}")
+    beside = {companion.ending: companion.beside(target) for companion in saved}
+    files = {
+        "file": target,
+        "sessions": beside.get("sessions"),
+        "beside": [str(path) for path in beside.values()],
+    }
     show_result(files | {"term": tip.term, "index": tip.index} | _integrity(check))
     return 0 if check.holds else 1
 
 
-def sessions_beside(backup: Path) -> Path:
-    return Path(f"{backup}.sessions")
+def _copy_all(
+    history: LedgerReader, companions: Sequence[Companion], target: Path
+) -> tuple[list[Companion], list[str]]:
+    """Return the companions that were saved, and why the others were not. Raises Outage if the ledger is not saved.
 
-
-def copy_sessions(source: Path, target: Path) -> None:
-    """Others may write ``source`` meanwhile. Raises Outage."""
-
-    def write(part: Path) -> None:
-        try:
-            with closing(apsw.Connection(str(source), flags=apsw.SQLITE_OPEN_READONLY)) as db:
-                db.set_busy_timeout(10_000)
-                db.execute("VACUUM INTO ?", (str(part),))
-        except apsw.Error as error:
-            raise apsw.Error(f"copying {source}: {error}") from None
-
-    _write_whole(write, target)
-
-
-def copy_ledger(history: LedgerReader, target: Path) -> None:
-    _write_whole(history.copy_to, target)
-
-
-def _write_whole(write: Callable[[Path], None], target: Path) -> None:
-    """``target`` appears whole or not at all. Raises Outage."""
-    part = target.with_name(f"{target.name}.part")
+    The ledger comes last, so that it knows every session and writer in the others.
+    """
+    saved, lost = list[Companion](), list[str]()
+    for companion in companions:
+        if os.path.lexists(companion.source):
+            try:
+                companion.copy(companion.source, companion.beside(target))
+                saved.append(companion)
+            except Outage as error:
+                lost.append(f"{companion.what}: {error}")
     try:
-        part.unlink(missing_ok=True)
-        make_private(part)
-        write(part)
-        sync(part)
-        replace_file(part, target)
-    except (OSError, apsw.Error) as error:
-        part.unlink(missing_ok=True)
-        reason = getattr(error, "strerror", None) or error
-        raise Outage(f"{target} cannot be written: {reason}. Name another file") from None
+        copy_ledger(history, target)
+    except Outage:
+        for companion in saved:
+            with suppress(OSError):
+                companion.beside(target).unlink()
+        raise
+    return saved, lost
 
 
 @click.command("rebuild")

@@ -6,8 +6,11 @@ from pathlib import Path
 import apsw
 
 from bot.cli.orchestrate.folder import make
-from bot.config.folder import sessions_in
+from bot.config.folder import own_writes_in, sessions_in
 from bot.features.sessions.yjs.store import Store
+from bot.github.own.journal import SCHEMA, Journal
+from bot.messaging.database import Database
+from bot.system.private_files import write_private
 from tests.cli.conftest import Ecos
 
 
@@ -66,3 +69,23 @@ def test_damaged_sessions_do_not_cost_the_ledger(ecos: Ecos, folder: Path, tmp_p
     assert told.code == 1
     assert "the ledger is saved, but not the sessions" in told.err
     assert [file.name for file in tmp_path.glob("backup*")] == ["backup"]
+
+
+def test_all_that_a_restore_needs_is_saved_privately(
+    ecos: Ecos, folder: Path, tmp_path: Path
+) -> None:
+    with closing(Database(own_writes_in(folder), SCHEMA)) as database:
+        Journal(database.run, b"the key")
+        (tmp_path / "policy.yml").write_text("owners: [gerivdb]\n")
+        write_private(folder / "ecos.env", f"ECOS_ECOSYSTEM={tmp_path / 'policy.yml'}\n")
+        write_private(folder / "app.pem", "a key")
+        told = ecos("backup", str(tmp_path / "backup"))
+
+    saved = {file.name: file for file in tmp_path.glob("backup*")}
+    endings = ("", ".own-writes", ".ecos.env", ".app.pem", ".ecosystem.yml")
+    assert {*saved} == {f"backup{ending}" for ending in endings}
+    assert not any(file.stat().st_mode & 0o077 for file in saved.values())
+    assert (told.code, "Keep the backup private" in told.out) == (0, True)
+    assert saved["backup.ecosystem.yml"].read_text() == "owners: [gerivdb]\n"
+    with closing(Database(saved["backup.own-writes"], SCHEMA)) as database:
+        assert Journal(database.run, b"another").key == b"the key"
