@@ -85,7 +85,11 @@ class Replica:
         self.app_id = app.id
         self._context = context = Context(ports, pacer, app.pages, limits)
         self._around = around = GatherDependencies(
-            lambda: context.state, salt, app.host, webhooks=limits.has_webhooks
+            lambda: context.state,
+            salt,
+            app.host,
+            webhooks=limits.has_webhooks,
+            began=lambda: context.since,
         )
         self.contact = context.contact
         self.freshness = context.freshness

@@ -43,3 +43,9 @@ def inert(words: str) -> str:
     https://docs.github.com/get-started/writing-on-github/working-with-advanced-formatting/writing-mathematical-expressions
     """
     return _LINKED.sub(r"\1<!-- -->", escaped(words)).replace("$", "<span>$</span>")
+
+
+def without_escapes(text: str) -> str:
+    """Return the words that :func:`inert` made ``text`` of."""
+    plain = text.replace("<!-- -->", "").replace("<span>$</span>", "$")
+    return re.sub(rf"\\{_SPECIAL.pattern}", r"\1", plain)

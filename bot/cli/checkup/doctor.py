@@ -14,6 +14,7 @@ from bot.cli.checkup.dashboard import dashboard
 from bot.cli.checkup.finding import Finding, Status, ok, skip, warn, wrong
 from bot.cli.checkup.gates import gates
 from bot.cli.checkup.group import first_start, group
+from bot.cli.checkup.leftovers import check_leftovers
 from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_privacy, policy
 from bot.cli.checkup.profiles import check_profiles
@@ -132,6 +133,7 @@ def _findings(
             yield from _service(state, report, app)
             yield from _report(state, history, report, running=running)
             yield from check_privacy(state, history, file)
+            yield from check_leftovers(state)
     except (Misconfigured, Outage) as error:
         yield wrong("ledger", str(error))
     yield from machine.files(environment)

@@ -16,7 +16,7 @@ from bot.features.claims import (
 from bot.features.claims.commands import MEANINGS, ROWS
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, LAPSED, NOTES
-from bot.features.claims.holds import answers, calls
+from bot.features.claims.holds import answers, calls, recognition
 from bot.features.claims.holds import events as hold_events
 from bot.features.claims.holds import texts as hold_texts
 from bot.features.claims.teams import offers
@@ -70,6 +70,7 @@ CLAIMING = Feature(
         paths.reported,
         rules.called,
         calls.called,
+        recognition.recognise_question,
         answers.noticed,
         placing.placed,
         activity.noticed,
@@ -77,7 +78,14 @@ CLAIMING = Feature(
         offers.changed,
         transfer.copied,
     ),
-    needs=(activity.NEEDS, transfer.NEEDS, calls.NEEDS, answers.NEEDS, placing.NEEDS),
+    needs=(
+        activity.NEEDS,
+        transfer.NEEDS,
+        calls.NEEDS,
+        answers.NEEDS,
+        recognition.NEEDS,
+        placing.NEEDS,
+    ),
     works=(expiry.ClaimWatcher, placing.PlacingWatcher),
     last_rules=(writes.due,),
     events=(*EVENTS, hold_events.EVENTS, *news.EVENTS),

@@ -17,7 +17,7 @@ from bot.state.fold.facts import Fold
 from bot.state.fold.receipts import Receipt
 from bot.state.model import State
 from bot.state.pending import Pending
-from bot.vocabulary import Index, Instant, IssueId, RepoId, TextId
+from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoId, TextId
 
 KEPT_QUESTIONS = 20
 """Of one issue."""
@@ -66,6 +66,18 @@ class QuestionAsked(Fact):
     not_planned: bool = False
 
 
+@kind("question-recognised")
+class QuestionRecognised(Fact):
+    """ecos posted this question in ``comment``, ``at`` a time of which the ledger knows nothing."""
+
+    item: IssueId
+    by: Holder
+    text: TextId
+    not_planned: bool
+    comment: CommentId
+    at: Instant
+
+
 @kind("question-answered")
 class QuestionAnswered(Fact):
     """The last question has this ``answer``, which may replace an edited one. ``None``: it is open again."""
@@ -93,6 +105,23 @@ class LinesCounted(Detail):
     """The lines of a comment that are not blank. With no more lines than commands, it answers no question."""
 
     lines: int
+
+
+@kind("question-read")
+class QuestionRead(Detail):
+    """The comment is ecos's, and has a question that the ledger lacks."""
+
+    by: Holder
+    text: TextId
+    not_planned: bool
+
+
+@kind("answer-read")
+class AnswerRead(Detail):
+    """The comment is ecos's, and has the answer to the open question that ``login`` gave on the dashboard."""
+
+    login: str
+    text: TextId
 
 
 @kind("question-posted")
@@ -132,9 +161,17 @@ class CycleRefused(Message):
 
 
 def _ask(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
-    asked = Question(fact.by, now, fact.text, fact.not_planned)
-    questions = (*QUESTIONS.of(branch).get(fact.item, ()), asked)
-    QUESTIONS.put(branch, fact.item, questions[-KEPT_QUESTIONS:], index)
+    _append(branch, fact.item, Question(fact.by, now, fact.text, fact.not_planned), index)
+
+
+def _recognise(branch: State, fact: QuestionRecognised, index: Index, now: Instant) -> None:
+    asked = Question(fact.by, fact.at, fact.text, fact.not_planned, fact.comment, recognised=True)
+    _append(branch, fact.item, asked, index)
+
+
+def _append(branch: State, item: IssueId, question: Question, index: Index) -> None:
+    questions = (*QUESTIONS.of(branch).get(item, ()), question)
+    QUESTIONS.put(branch, item, questions[-KEPT_QUESTIONS:], index)
 
 
 def _replace_last(branch: State, item: IssueId, question: Question, index: Index) -> None:
@@ -167,6 +204,7 @@ def _posted(branch: State, pending: Pending, done: Done, index: Index, now: Inst
 FOLDS = (
     Fold(StopLifted, _lift),
     Fold(QuestionAsked, _ask),
+    Fold(QuestionRecognised, _recognise),
     Fold(QuestionAnswered, _answer),
     Fold(QuestionSettled, lambda branch, fact, index, now: settle(branch, fact.item, index)),
 )

@@ -75,8 +75,15 @@ async def _close(task: Task, comment: CommentId) -> Result:
 
 def _closed(task: Task, body: str) -> str:
     assert isinstance(task.action, CloseProposal), "no other action is written here"
-    asks = rf"(?m)^<sub>(?=.*`/ecos approve {task.action.draft}`).*?</sub>"
-    return re.sub(asks, lambda _: f"<sub>{task.text}</sub>", body)
+    return _asking_line(task.action.draft).sub(lambda _: f"<sub>{task.text}</sub>", body)
+
+
+def asks_for_approval(draft: DraftId, body: str) -> bool:
+    return _asking_line(draft).search(body) is not None
+
+
+def _asking_line(draft: DraftId) -> re.Pattern[str]:
+    return re.compile(rf"(?m)^<sub>(?=.*`/ecos approve {draft}`).*?</sub>")
 
 
 def _text(action: CloseProposal, audience: Audience) -> str:

@@ -18,7 +18,7 @@ from bot.features.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.features.drafts.watchers.section_updater import SectionUpdater
 from bot.features.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.drafts.write import KEPT, WRITES
-from bot.features.drafts.writers import draft_runner
+from bot.features.drafts.writers import draft_runner, earlier_answer
 from bot.orchestrator.feature import Feature
 
 DRAFTS = Feature(
@@ -36,7 +36,7 @@ DRAFTS = Feature(
     traces=(TRACE,),
     rules=(draft, draft_runner.book),
     last_rules=(due, withdrawn),
-    needs=(NEEDS,),
+    needs=(NEEDS, earlier_answer.NEEDS),
     works=(
         *dict.fromkeys(row.writer for row in PURPOSES.values()),
         ProposalWatcher,

@@ -117,6 +117,11 @@ class MastersSeen(FeatureInbound):
     draft: DraftId | None = None
 
 
+def report_cause(draft: DraftId) -> str:
+    return f"crew:{draft}:report"
+
+
+DraftReport = CrewReported | NotesRead | PapersChecked
 AboutDraft = (
     CrewStepped
     | CrewReported

@@ -41,11 +41,12 @@ from bot.features.drafts.messages import (
 )
 from bot.features.drafts.quoting import waiting_at
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, is_theirs, open_at, proposal_in
+from bot.features.drafts.writers.earlier_answer import AnsweredBefore
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.reply_limit import replying
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.action import React, Reaction
+from bot.record.action import React, Reaction, Withdraw
 from bot.record.draft import CrewFault, Engine, PapersChecked, Purpose, SyncOutcome
 from bot.record.fact import Fact
 from bot.record.inbound import CommentWritten, Inbound
@@ -64,7 +65,7 @@ def draft(inbound: Inbound, situation: Situation) -> Decision:
         return _edited(inbound, situation) if inbound.edited else NOTHING
     if isinstance(inbound, AboutDraft):
         known = OPEN.of(situation.known).get(inbound.draft)
-        return NOTHING if known is None else _of(inbound, known, situation)
+        return NOTHING if known is None else _answer_once(inbound, known, situation)
     match inbound:
         case FindingsDue(item):
             return _closed(item, situation)
@@ -76,6 +77,17 @@ def draft(inbound: Inbound, situation: Situation) -> Decision:
             return Decision(tuple(_left(item, situation)))
         case _:
             return NOTHING
+
+
+def _answer_once(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
+    """After a restore, only a proposal that nobody judged is made again. The old one goes, unless it was edited."""
+    before = situation.observed.details.get(AnsweredBefore)
+    if before is None or known.body is not None:
+        return _of(inbound, known, situation)
+    if not before.is_open:
+        return Decision((DraftEnded(inbound.draft, Ending.REPLACED),))
+    withdrawn = () if before.edited else (Withdraw(known.item, before.comment),)
+    return _of(inbound, known, situation) + Decision((), withdrawn)
 
 
 def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:

@@ -25,6 +25,8 @@ SLUG = "ecos"
 ACCOUNT = {"id": STAND_IN, "login": f"{SLUG}[bot]", "type": "Bot"}
 ANOTHER = ACCOUNT | {"id": STAND_IN - 1}
 """The made-up account of every other ecos that writes with a user's token."""
+WITH_CREATION = 2_000
+"""Milliseconds by which GitHub may date the labels of a new issue after the issue."""
 _ENDS = ("parent_issue", "sub_issue", "blocked_issue", "blocking_issue")
 _HOLDERS = frozenset(
     ("data", "nodes", "source", "issue", "comment", "changes", "new_issue", *_ENDS)
@@ -163,7 +165,15 @@ class Attribution:
             return {}
         at, what = instant(event.created_at), self.deeds.of_event(item, event)
         deed = Deed(shown[field]["id"], what, at, at if event.event == "closed" else event.id)
-        return dict.fromkeys(("actor", field), self._account()) if self._did(deed) else {}
+        is_own = self._did(deed) or self._came_with_own_issue(event, shown["issue"])
+        return dict.fromkeys(("actor", field), self._account()) if is_own else {}
+
+    def _came_with_own_issue(self, event: IssueEvent, issue: Json) -> bool:
+        """Whether ecos set this label as it filed the issue. As the user's label, it would approve the text."""
+        text = text_in(issue) if event.event == "labeled" else None
+        if text is None or instant(event.created_at) > text.created + WITH_CREATION:
+            return False
+        return self.authorship.writer(text) is Writer.ECOS
 
     def _reaction(self, path: str, shown: Json) -> Json:
         """Only those of the account in use: nobody can take back another's."""

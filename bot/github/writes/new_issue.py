@@ -43,7 +43,7 @@ async def file_issue(task: Task) -> Result:
         )
     if not isinstance(task.plan, NewIssue):
         return GivenUp("its title was erased", task.tries.uncertain)
-    if task.tries.uncertain:
+    if task.tries.uncertain or task.tries.unlogged is not None:
         found = await _find(task)
         if not isinstance(found, Success):
             return failure(task, found)
@@ -82,8 +82,8 @@ async def _find(task: Task) -> Success | Denied | Later:
         return [issue.number for issue in own if marker_of(issue.body or "") == marker]
 
     call = listing.items_call(task.installation, task.repo)
-    if task.tries.first is not None:
-        call = listing.changed_since(call, Instant(task.tries.first - CLOCKS_DIFFER))
+    if (since := task.tries.unlogged or task.tries.first) is not None:
+        call = listing.changed_since(call, Instant(since - CLOCKS_DIFFER))
     return await ask_all(task, call, numbers)
 
 

@@ -43,7 +43,7 @@ class Tries:
     ``count`` writes may have been sent, the first not before ``first``, the last not after ``last``. ``uncertain``: at
     least one of them may be on GitHub, or may still appear. A ``Refresh`` that replaces an uncertain one inherits its
     tries. ``postponed``: how often it was put off, first at ``since``, since an attempt that only reads may fail
-    without ever writing. ``unlogged``: since when a reply may have been written without an entry in this log, which may
+    without ever writing. ``unlogged``: since when a text may have been written without an entry in this log, which may
     have been restored from a backup.
     """
 

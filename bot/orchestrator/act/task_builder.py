@@ -9,7 +9,7 @@ from operator import is_
 
 from bot.github.limits import MINUTE
 from bot.github.writes.task import Task, Tries
-from bot.orchestrator.act.write_kind import Urgency
+from bot.orchestrator.act.write_kind import Harm, Urgency
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.recovery import happened_before, recorded_at
@@ -121,6 +121,11 @@ def _worded(task: Task, audience: Audience) -> Task:
     )
 
 
+def _is_written_once(action: Action) -> bool:
+    """Whether it posts a text that must not appear twice. What is kept up to date is searched for anyway."""
+    return row_of(action).late_duplicate is Harm.TWIN and not isinstance(action, Desired)
+
+
 def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
     """An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an attempt
     dated in the future by a clock that was ahead; the time of the first attempt is then unknown.
@@ -139,6 +144,6 @@ def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
         pending.postponed,
         None if since is None else min(context.now, max(since, let_in, context.since)),
         happened_before(context.history, pending.cause, context.term, context.since)
-        if isinstance(pending.action, Reply)
+        if _is_written_once(pending.action)
         else None,
     )

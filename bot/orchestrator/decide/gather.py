@@ -67,7 +67,8 @@ class GatherDependencies:
     """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
 
     ``rights``: a cache for the repositories that are being imported, managed by the import. If ``fetches`` is false,
-    items that an imported text names are not fetched. Without ``webhooks``, the App needs no events.
+    items that an imported text names are not fetched. Without ``webhooks``, the App needs no events. ``began``:
+    as in ``Asked``.
     """
 
     state: Callable[[], State]
@@ -77,6 +78,7 @@ class GatherDependencies:
     rights: dict[RepoId, Rights] = field(default_factory=dict)
     fetches: bool = True
     webhooks: bool = True
+    began: Callable[[], Instant] = lambda: Instant(0)
 
 
 async def gather(
@@ -121,6 +123,7 @@ async def gather(
         app,
         tuple(questions.awaited()),
         questions.wanted,
+        around.began(),
     )
     for need in NEEDS.rows:
         if need.ask is not None:

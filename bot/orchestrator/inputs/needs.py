@@ -14,7 +14,7 @@ from bot.record.observed import AppSeen
 from bot.record.text import Text
 from bot.registry import Registry
 from bot.state.model import State
-from bot.vocabulary import InstallationId, IssueId, RepoName
+from bot.vocabulary import InstallationId, Instant, IssueId, RepoName
 
 
 class Asking(Protocol):
@@ -39,7 +39,7 @@ class Asked:
     """What a decision is gathered for. ``commands``: its commands, each with the item in whose thread it is, if any.
 
     ``own``: the installation of the repository where it happened. ``wanted``: the keys that the decision reads; add
-    those that an answer makes necessary.
+    those that an answer makes necessary. ``began``: when this leader started; a restored log may lack what came before.
     """
 
     inbound: Inbound
@@ -50,6 +50,7 @@ class Asked:
     app: AppSeen
     awaited: tuple[Awaited, ...]
     wanted: set[str]
+    began: Instant
 
 
 Answers = tuple[tuple[Detail, ...], tuple[Text, ...]]

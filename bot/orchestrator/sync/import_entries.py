@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from bot.frozen import dataclass, replace
 from bot.github.listing import CommentRead, HeadRead
 from bot.github.objects import ItemRead
+from bot.github.own.question_comment import is_question_or_answer
 from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
 from bot.orchestrator.decide.writer_rights import Rights, rights_in
 from bot.orchestrator.inputs.name_lookup import grammar_of
@@ -29,6 +30,7 @@ from bot.record.listed import ImportStep, ListedItem, ListedText
 from bot.record.text import Place, Text
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.holds import open_question
 from bot.state.imports import SCANS
 from bot.state.kept import own_comment
 from bot.state.model import State
@@ -103,7 +105,9 @@ class Entries:
                 continue
             origin, name = Origin(item, found.id), f"{found.number}/{found.id}@{found.updated_at}"
             known = state.statements.get(origin)
-            if found.author.bot:
+            if self._concerns_question(found, found.body):
+                await self._comment(name, found, found.body)
+            elif found.author.bot:
                 if found.id == own_comment(item, state):  # somebody may have edited it
                     await work.say(Piece(name, SweepDue((item,))))
             elif known is None:
@@ -179,6 +183,17 @@ class Entries:
                 for one in waiting:
                     one.set()
         return work.around.rights[work.repo]
+
+    def _concerns_question(self, found: CommentRead, body: str) -> bool:
+        """Whether ecos posted a question or its answer in this comment, or it may answer one that is open."""
+        state, item = self.work.state, IssueId(self.work.repo, found.number)
+        if self.work.scans or state.items[item].state is not ItemState.OPEN:
+            return False
+        if found.author.bot:
+            is_own = state.app is not None and found.author.id == state.app.user
+            return is_own and is_question_or_answer(body)
+        question = open_question(item, state)
+        return question is not None and found.id > (question.comment or 0)
 
     def _may_read(self, origin: Origin) -> bool:
         """A text is read only once, except in or after a scan, which may not have known all that it names."""

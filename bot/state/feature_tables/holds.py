@@ -23,7 +23,7 @@ class Answer:
 class Question:
     """``not_planned``: it proposes to drop the issue. ``comment``: ecos's, once it is posted.
 
-    ``settled``: the issue was claimed or closed since.
+    ``settled``: the issue was claimed or closed since. ``recognised``: it was read from its comment.
     """
 
     by: Holder
@@ -33,6 +33,7 @@ class Question:
     comment: CommentId | None = None
     answer: Answer | None = None
     settled: bool = False
+    recognised: bool = False
 
 
 def _carried(old: tuple[Question, ...], new: tuple[Question, ...] | None) -> tuple[Question, ...]:

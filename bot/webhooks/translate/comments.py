@@ -2,6 +2,7 @@
 
 from bot.frozen import dataclass, replace
 from bot.github.objects import Comment, Item, actor, instant, verdict_of
+from bot.github.own.question_comment import is_question_or_answer
 from bot.record.comment import CommentKind, comment_id
 from bot.record.inbound import (
     CommentDeleted,
@@ -81,8 +82,9 @@ def _written(
     place = Place(event.repository.id, parts.item.number, parts.id)
     before = event.changes.body.from_ if event.changes and event.changes.body else None
     author, source = actor(comment.user), collector.source(event)
-    # the text of an ignored bot's own comment, such as one by ecos, is never used, so it is not kept
-    kept = not (collector.ignores(author, place.repo) and author.id == source.sender.id)
+    # the text of an ignored bot's own comment, such as one by ecos, is kept only if a restored ledger may need it
+    ignored = collector.ignores(author, place.repo) and author.id == source.sender.id
+    kept = not ignored or is_question_or_answer(comment.body or "")
     return CommentWritten(
         source,
         collector.item(parts.item, event.repository, parts.kind),

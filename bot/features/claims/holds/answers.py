@@ -47,6 +47,8 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
         facts += _commented(inbound, replace(questions[-1], answer=None), situation)
     elif isinstance(inbound, CommentDeleted):
         facts += _deleted(inbound, questions[-1], situation)
+    if isinstance(inbound, CommentWritten) and not facts:
+        facts += _released_before(inbound, situation)
     if last_question(item, state) and state_of(state, item) is not ItemState.OPEN:
         facts.append(QuestionSettled(item))
     return Decision(tuple(facts))
@@ -84,6 +86,34 @@ def _ended_by_command(question: Question, situation: Situation) -> bool:
     return was_open and answer is not None and (answer.comment, answer.at) == (None, situation.now)
 
 
+def _follows_recognised(written: CommentWritten, state: State) -> bool:
+    question = open_question(written.item.id, state)
+    return question is not None and question.recognised and _follows(written.comment, question)
+
+
+def _released_before(written: CommentWritten, situation: Situation) -> Iterator[Fact]:
+    """End a recognised question at the command that ended it the first time. That command may not run again."""
+    item, comment = written.item.id, written.comment
+    if not _follows_recognised(written, situation.known) or not _have_rights(written, situation):
+        return
+    heard = (text for text in situation.heard if text.incoming.origin == Origin(item, comment.id))
+    if any(_ends_hold_here(key) for text in heard for key in text.keys):
+        yield QuestionAnswered(item, Answer(comment.author.login, comment.created_at))
+
+
+def _ends_hold_here(command: str) -> bool:
+    """Whether the canonical ``command`` is a claim or a release that names no item."""
+    return command.partition(" ")[0] in ("claim", "release") and "#" not in command
+
+
+def _have_rights(written: CommentWritten, situation: Situation) -> bool:
+    return all(
+        _is_person(writer, situation.known)
+        and situation.right(writer.id, written.item.id.repo).covers(Permission.TRIAGE)
+        for writer in _writers(written)
+    )
+
+
 def _follows(comment: CommentSnapshot, question: Question) -> bool:
     """GitHub's ids grow. Its clock may differ from ours, and has whole seconds."""
     if question.comment is not None:
@@ -104,13 +134,8 @@ def _commented(written: CommentWritten, question: Question, situation: Situation
         return
     heard = (text for text in situation.heard if text.incoming.origin == origin)
     commands = sum(max(len(text.reading.placed), len(text.keys)) for text in heard)
-    with_rights = all(
-        _is_person(writer, state)
-        and situation.right(writer.id, item.repo).covers(Permission.TRIAGE)
-        for writer in _writers(written)
-    )
     answer = Answer(comment.author.login, comment.updated_at, comment.id, comment.body)
-    if not (with_rights and counted and counted.lines > commands):
+    if not (_have_rights(written, situation) and counted and counted.lines > commands):
         yield from _withdrawn(written, question)
     elif question.answer is None:
         yield from (QuestionAnswered(item, answer), LapsesCleared(item))
@@ -142,7 +167,9 @@ def _withdrawn(inbound: CommentWritten | CommentDeleted, question: Question) -> 
 def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
     if isinstance(inbound, AnswerSubmitted):
         yield inbound.by
-    if isinstance(inbound, CommentWritten) and _may_answer(inbound, state):
+    if isinstance(inbound, CommentWritten) and (
+        _may_answer(inbound, state) or _follows_recognised(inbound, state)
+    ):
         yield from (writer for writer in _writers(inbound) if _is_person(writer, state))
 
 

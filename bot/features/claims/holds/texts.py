@@ -83,6 +83,10 @@ SENTENCES = (
         ),
     ),
     LogDescription(facts.QuestionAsked, _asked),
+    LogDescription(
+        facts.QuestionRecognised,
+        lambda fact, log: f"comment {fact.comment} is ecos's question about {log.item(fact.item)}",
+    ),
     LogDescription(facts.QuestionAnswered, _answered),
     LogDescription(
         facts.QuestionSettled,

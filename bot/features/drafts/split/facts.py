@@ -9,7 +9,7 @@ from bot.record.link import Provenance
 from bot.state.feature_tables.plans import ENTRIES, SERVED, Served, ServedLine
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.tables import FeatureTable
+from bot.state.tables import FeatureTable, unless_newer
 from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId, TextId
 
 
@@ -59,6 +59,8 @@ def _moved(split: Split, item: IssueId, to: IssueId) -> Split:
 
 
 SPLITS = FeatureTable("splits", IssueId, Split, moved=_moved)
+PARTS = FeatureTable("split-parts", IssueId, bool, carried=unless_newer)
+"""The issues of all splits: true once an approval has linked one, false while it is only recognised."""
 
 
 @kind("split-approved")
@@ -79,6 +81,16 @@ class PartLinked(Fact):
     item: IssueId
     key: str
     new: IssueId
+
+
+@kind("part-recognised")
+class PartRecognised(Fact):
+    """ecos once filed ``part`` for the entries at ``lines`` in the description ``text`` of the plan ``item``."""
+
+    item: IssueId
+    part: IssueId
+    text: TextId | None
+    lines: tuple[int, ...]
 
 
 @kind("split-undone")
@@ -118,12 +130,22 @@ def _link(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, at=now), index)
     change(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
+    PARTS.put(branch, fact.new, True, index)
     if (served := SERVED.of(branch).get(fact.item)) is not None:
         lines = tuple(
             ServedLine(one.start, item=fact.new) if one.key == fact.key else one
             for one in served.lines
         )
         SERVED.put(branch, fact.item, replace(served, lines=lines), index)
+
+
+def _recognise(branch: State, fact: PartRecognised, index: Index, now: Instant) -> None:
+    PARTS.put(branch, fact.part, False, index)
+    entries, before = ENTRIES.of(branch).get(fact.item), SERVED.of(branch).get(fact.item)
+    if entries is not None and entries.text == fact.text and fact.lines:
+        earlier = before.lines if before and before.text == entries.text else ()
+        found = (ServedLine(start, item=fact.part) for start in fact.lines)
+        SERVED.put(branch, fact.item, Served(entries.text, (*earlier, *found)), index)
 
 
 def _undo(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
@@ -147,6 +169,7 @@ def _approved(fact: SplitApproved, log: LogText) -> str:
 FOLDS = (
     Fold(SplitApproved, _approve),
     Fold(PartLinked, _link),
+    Fold(PartRecognised, _recognise),
     Fold(SplitUndone, _undo),
     Fold(SplitEnded, _end),
 )
@@ -157,6 +180,10 @@ SENTENCES = (
         lambda fact, log: (
             f"{fact.key} of the split of {log.item(fact.item)} is {log.item(fact.new)}"
         ),
+    ),
+    LogDescription(
+        PartRecognised,
+        lambda fact, log: f"{log.item(fact.part)} comes from a split of {log.item(fact.item)}",
     ),
     LogDescription(
         SplitUndone,

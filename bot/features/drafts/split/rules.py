@@ -5,7 +5,15 @@ A receipt leads to no decision, so a worker asks for one whenever a split has ad
 
 from collections.abc import Iterator
 
-from bot.features.drafts.split.facts import SPLITS, Part, PartLinked, Split, SplitEnded, SplitUndone
+from bot.features.drafts.split.facts import (
+    PARTS,
+    SPLITS,
+    Part,
+    PartLinked,
+    Split,
+    SplitEnded,
+    SplitUndone,
+)
 from bot.features.drafts.split.texts import SplitReported, SplitUndoing
 from bot.features.drafts.split.writes import ClosePart, FilePart
 from bot.orchestrator.inputs.changes import Changes
@@ -78,7 +86,8 @@ def _linked(plan: IssueId, split: Split, part: Part, situation: Situation) -> It
     links = (Link(new, Relation.DEPENDS_ON, one) for one in blockers)
     for link in (Link(new, Relation.PART_OF, plan), *links):
         yield LinkDeclared(link, Origin(new), by, situation.now)
-    if new not in EDITS.of(state) and not split.undone:
+    was_there = new in PARTS.of(state)  # its text may differ from the approved one
+    if new not in EDITS.of(state) and not split.undone and not was_there:
         yield TextApproved(new, Approval(Actor(by.by, by.login), situation.now))
     yield PartLinked(plan, part.key, new)
 

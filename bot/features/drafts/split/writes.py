@@ -1,13 +1,23 @@
 """Files the issues of an approved split, and closes them again. All writes of a plan are done in order."""
 
+from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.facts import SPLITS, Split, change
+from bot.features.drafts.split.facts import PARTS, SPLITS, Split, change
+from bot.features.drafts.split.origin import (
+    digest_lines,
+    find_plan,
+    read_origin,
+    without_details,
+    write_details,
+)
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import destinations
 from bot.frozen import dataclass
+from bot.github import listing
 from bot.github.objects import Comment, MarkedIssue, actor, label_names, parse
 from bot.github.own.seal import seal_in
 from bot.github.port import Call
@@ -26,6 +36,7 @@ from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.claims import LAPSES, taken
 from bot.state.feature_tables.holds import HOLDS
+from bot.state.feature_tables.plans import SERVED
 from bot.state.fold.receipts import Receipt
 from bot.state.model import State
 from bot.state.pending import Pending
@@ -56,6 +67,11 @@ class ClosePart(Action):
     key: str
 
 
+@kind("part-was-there")
+class PartWasThere(Ended):
+    """GitHub had the issue before this ledger tried to file it."""
+
+
 @kind("part-closed")
 class PartClosed(Ended):
     pass
@@ -68,6 +84,14 @@ class Filed:
     number: int
     title: str
     labels: frozenset[str]
+
+
+@dataclass(frozen=True, slots=True)
+class NewPart(NewIssue):
+    """``repeats``: whether an issue of ecos is this part, from a split that the ledger lacks. It changed ``since``."""
+
+    repeats: Callable[[MarkedIssue], bool] = lambda _: False
+    since: Instant = Instant(0)
 
 
 class _Issue(MarkedIssue):
@@ -114,7 +138,59 @@ def _to_file(task: Task, action: FilePart, audience: Audience) -> Task:
         return task
     if any(split.part(key).item is None for key in split.part(action.key).after):
         return task
-    return _in_repository(task, action, audience)
+    there = _in_repository(task, action, audience)
+    if not isinstance(there.plan, NewIssue):
+        return there
+    part, lines = split.part(action.key), _digest_own_lines(action, audience)
+    siblings = filter(None, (split.part(key).item for key in part.after))
+    details = write_details(lines, (*siblings, *part.waits_for))
+    repeats = partial(_repeats, action, there.plan.title, lines, audience.state)
+    since = audience.state.items[action.item].created_at
+    plan = NewPart(there.plan.title, there.plan.labels, repeats, since)
+    return replace(there, plan=plan, text=f"{there.text}{details}")
+
+
+def _digest_own_lines(action: FilePart, audience: Audience) -> frozenset[str]:
+    served = SERVED.of(audience.state).get(action.item)
+    if served is None:
+        return frozenset()
+    starts = {line.start for line in served.lines if line.key == action.key}
+    digests = digest_lines(audience.words(served.text) or "")
+    return frozenset(digest for start, digest in digests.items() if start in starts)
+
+
+def _repeats(
+    action: FilePart, title: str, lines: frozenset[str], state: State, issue: MarkedIssue
+) -> bool:
+    """Whether ``issue`` was filed for the same plan with this title or for one of these lines, and was not dropped."""
+    item, origin = IssueId(action.repo, issue.number), read_origin(issue.body or "")
+    if origin is None or find_plan(origin, state) != action.item:
+        return False
+    is_sibling = any(part.item == item for part in SPLITS.of(state)[action.item].parts)
+    if is_sibling or PARTS.of(state).get(item) or issue.marks().not_planned:
+        return False
+    return issue.title == title or bool(origin.lines & lines)
+
+
+async def _file(task: Task) -> Result:
+    """File the issue, unless GitHub has it from a split that the ledger lacks."""
+    plan = task.plan
+    if not isinstance(plan, NewPart) or task.tries.uncertain:
+        return await file_issue(task)
+
+    def list_repeated(body: Any) -> list[int]:
+        issues = parse(body, list[MarkedIssue], "issues")
+        own = (issue for issue in issues if actor(issue.user).id == task.me)
+        return [issue.number for issue in own if plan.repeats(issue)]
+
+    call = listing.changed_since(listing.items_call(task.installation, task.repo), plan.since)
+    found = await ask_all(task, call, list_repeated)
+    if not isinstance(found, Success):
+        return failure(task, found)
+    if not found.body:  # `file_issue` need not search again
+        return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
+    details = Details(IssueFiled(min(found.body)), PartWasThere())
+    return Performed(found.status, already=True, details=details)
 
 
 def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
@@ -150,7 +226,7 @@ async def _close(task: Task) -> Result:
     if issue.state == "closed":
         ours = task.tries.uncertain and issue.state_reason == "not_planned"
         return Performed(seen.status, already=True, details=closed if ours else Details())
-    body = without_sections(issue.body)
+    body = without_details(without_sections(issue.body))
     body = seal.removed() if (seal := seal_in(body)) else body
     written = signed(task.text or "", marker_of(body) or "")
     labelled = any(one.casefold() not in task.plan.labels for one in label_names(issue.labels))
@@ -186,19 +262,24 @@ def _note(branch: State, pending: Pending, done: Done, index: Index, now: Instan
     if filed is not None and isinstance(action, FilePart):
         new = IssueId(action.repo, filed.number)
         change(branch, action.item, action.key, lambda part: replace(part, item=new), index)
+        if done.details.get(PartWasThere) is not None:
+            PARTS.put(branch, new, False, index)
     elif done.details.get(PartClosed) is not None:
         change(branch, action.item, action.key, lambda part: replace(part, closed=True), index)
 
 
 RECEIPTS = (Receipt(FilePart, _note), Receipt(ClosePart, _note))
-SENTENCE = LogDescription(PartClosed, lambda *_: "it is closed as not planned")
+SENTENCES = (
+    LogDescription(PartClosed, lambda *_: "it is closed as not planned"),
+    LogDescription(PartWasThere, lambda *_: "ecos had filed it before"),
+)
 WRITES = (
     WriteKind(
         action=FilePart,
         target=place("split"),
         urgency=Urgency.ONCE,
         late_duplicate=Harm.TWIN,
-        perform=file_issue,
+        perform=_file,
         settle=close_twins,
         describe=lambda action, log: (
             f"file {action.key} of draft {action.draft} in {log.repository(action.repo)}"

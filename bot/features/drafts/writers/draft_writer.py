@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import ClassVar
 
-from bot.features.drafts.inbounds import CrewReported, NotesRead
+from bot.features.drafts.inbounds import CrewReported, NotesRead, report_cause
 from bot.features.drafts.table import OPEN, Draft
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
@@ -89,7 +89,7 @@ class DraftWriter(FeatureWorker):
     async def _report(
         self, report: CrewReported | NotesRead | PapersChecked, texts: tuple[Text, ...] = ()
     ) -> None:
-        cause = f"crew:{report.draft}:report"
+        cause = report_cause(report.draft)
         await self._context.propose(Received(report), cause, texts)
         await self._context.decided(cause)
 

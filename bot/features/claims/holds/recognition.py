@@ -1,0 +1,83 @@
+"""Recognises a question that ecos posted and the ledger lacks, as after a restore or in a new data folder.
+
+Only comments of ecos's own account count, so a copy holds nothing up. The later comments of the thread are decided
+after it, and answer it as they did the first time.
+"""
+
+from bot.features.claims.hold_facts import (
+    AnswerRead,
+    QuestionAnswered,
+    QuestionRead,
+    QuestionRecognised,
+)
+from bot.github.own.question_comment import PostedQuestion, read_answer, read_question
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.situation import Situation, TextRequest
+from bot.record.inbound import CommentWritten, Inbound
+from bot.record.text import Place, salted
+from bot.state.feature_tables.claims import TERMINAL, Holder
+from bot.state.feature_tables.holds import QUESTIONS, Answer, open_question
+from bot.state.model import State
+from bot.text.relations import grammar
+from bot.vocabulary import ItemKind, ItemState
+
+
+def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the question or the answer that was read in one of ecos's comments."""
+    if not isinstance(inbound, CommentWritten):
+        return NOTHING
+    item, comment, details = inbound.item.id, inbound.comment, situation.observed.details
+    if (asked := details.get(QuestionRead)) is not None:
+        fact = QuestionRecognised(
+            item, asked.by, asked.text, asked.not_planned, comment.id, comment.created_at
+        )
+        return Decision((fact,))
+    if (answered := details.get(AnswerRead)) is not None:
+        answer = Answer(answered.login, comment.created_at, text=answered.text)
+        return Decision((QuestionAnswered(item, answer),))
+    return NOTHING
+
+
+async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
+    written = asked.inbound
+    if not isinstance(written, CommentWritten) or written.comment.author.id != asked.app.user:
+        return (), ()
+    item, body = written.item, written.comment.body
+    is_open_issue = (item.kind, item.state) == (ItemKind.ISSUE, ItemState.OPEN)
+    if body is None or not is_open_issue or not _follows_known_questions(written, asked.state):
+        return (), ()
+    questions = QUESTIONS.of(asked.state).get(item.id, ())
+    unposted = [question.text for question in questions if question.comment is None]
+    words = (await asking.look(TextRequest((body, *unposted), (), grammar()))).contents
+    place = Place(item.id.repo, item.id.number)
+
+    if (question := read_question(words.get(body, ""))) is not None:
+        # A known question has no comment before its receipt, and after a transfer.
+        if any(_has_same_words(words.get(text), question) for text in unposted):
+            return (), ()
+        text = salted(question.words, asked.salt(), place)
+        by = Holder(question.agent, question.login) if question.agent else TERMINAL
+        return (QuestionRead(by, text.id, question.not_planned),), (text,)
+
+    answer = read_answer(words.get(body, ""))
+    waiting = open_question(item.id, asked.state)
+    if answer is None or waiting is None or waiting.comment is None:
+        return (), ()
+    text = salted(answer.words, asked.salt(), place)
+    return (AnswerRead(answer.login, text.id),), (text,)
+
+
+def _follows_known_questions(written: CommentWritten, state: State) -> bool:
+    questions = QUESTIONS.of(state).get(written.item.id, ())
+    return all(written.comment.id > (question.comment or 0) for question in questions)
+
+
+def _has_same_words(known: str | None, posted: PostedQuestion) -> bool:
+    """Compare only letters and digits, since posting changes blanks and signs. An erased text may be the same."""
+    if known is None:
+        return True
+    return [*filter(str.isalnum, known)] == [*filter(str.isalnum, posted.words)]
+
+
+NEEDS = Needs(lambda *_: (), ask=_read_own_comment)

@@ -1,0 +1,137 @@
+"""Links the issues of a split that the ledger lacks, as after a restore or in a new data folder.
+
+Only issues of ecos's own account count. None of them is approved for agents: its text may have changed since.
+"""
+
+from collections.abc import Iterator
+
+from bot.features.drafts.split.facts import PARTS, SPLITS, PartRecognised
+from bot.features.drafts.split.origin import SplitOrigin, digest_lines, find_plan, read_origin
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.say.log_text import LogDescription
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.fact import ItemObserved
+from bot.record.inbound import FeatureInbound, Inbound, ItemSnapshot
+from bot.record.kind import kind
+from bot.record.link import Link, LinkDeclared, Origin, Provenance
+from bot.record.payload import Decided, Received
+from bot.state.feature_tables.plans import ENTRIES
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.state.visibility import may_know
+from bot.vocabulary import IssueId, Permission, Relation, TextId
+from bot.work.endings import is_dropped
+
+
+@kind("part-found")
+class PartFound(FeatureInbound):
+    """ecos once filed ``part`` for the plan ``item``: for the entries at ``lines`` of its description ``text``."""
+
+    item: IssueId
+    part: IssueId
+    needs: tuple[IssueId, ...]
+    text: TextId | None
+    lines: tuple[int, ...]
+
+
+class PartFinder(FeatureWorker):
+    """``_unlinked``: the issues that name a split, until they are linked. One may be read before its plan."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._unlinked: dict[IssueId, SplitOrigin] = {}
+        self._changed = Signal(context.scheduler)
+
+    @property
+    def busy(self) -> bool:
+        return any(self._list_due())
+
+    def decided(self, decided: Decided) -> None:
+        for fact in decided.facts:
+            if isinstance(fact, ItemObserved):
+                self._note(fact.item)
+
+    async def run(self) -> None:
+        context = self._context
+        context.watch(lambda state: state.applied if self._unlinked else None, self._changed)
+        for item in context.state.items.values():
+            self._note(item)
+        while True:
+            for part, plan in [*self._list_due()]:
+                found = self._describe(part, plan)
+                await context.propose(Received(found), f"part:{part.repo}/{part.number}")
+                del self._unlinked[part]
+            for part in [*self._unlinked]:
+                if not _is_unlinked(part, context.state):
+                    del self._unlinked[part]
+            await self._changed.wait()
+
+    def _note(self, item: ItemSnapshot) -> None:
+        state = self._context.state
+        is_own = state.app is not None and item.author.id == state.app.user
+        if not is_own or item.body is None or item.id in PARTS.of(state):
+            return
+        if (origin := read_origin(self._context.words(item.body) or "")) is not None:
+            self._unlinked[item.id] = origin
+            self._changed.set()
+
+    def _list_due(self) -> Iterator[tuple[IssueId, IssueId]]:
+        """List the issues to link now, each with its plan. One that is being filed may be seen before its receipt."""
+        state = self._context.state
+        if self._context.upgrading:
+            return
+        for part, origin in sorted(self._unlinked.items()):
+            plan = find_plan(origin, state)
+            if plan is None or plan not in state.items or not _is_unlinked(part, state):
+                continue
+            split = SPLITS.of(state).get(plan)
+            is_unread = plan.repo in state.imports and plan not in ENTRIES.of(state)
+            if not is_unread and not (split and split.underway):
+                yield part, plan
+
+    def _describe(self, part: IssueId, plan: IssueId) -> PartFound:
+        origin, entries = self._unlinked[part], ENTRIES.of(self._context.state).get(plan)
+        if entries is None:
+            return PartFound(plan, part, origin.needs, None, ())
+        digests = digest_lines(self._context.words(entries.text) or "")
+        lines = tuple(start for start, digest in digests.items() if digest in origin.lines)
+        return PartFound(plan, part, origin.needs, entries.text, lines)
+
+
+def _is_unlinked(part: IssueId, state: State) -> bool:
+    """An issue that was closed as not planned is none: its split may have been undone."""
+    return part in state.items and part not in PARTS.of(state) and not is_dropped(part, state)
+
+
+def link_found_part(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, PartFound):
+        return NOTHING
+    plan, part, state = inbound.item, inbound.part, situation.known
+    if plan not in state.items or not _is_unlinked(part, state):
+        return NOTHING
+    by = Provenance(situation.me, "ecos", Permission.TRIAGE)
+    blockers = (Link(part, Relation.DEPENDS_ON, blocker) for blocker in inbound.needs)
+    declared = (
+        LinkDeclared(link, Origin(part), by, situation.now)
+        for link in (Link(part, Relation.PART_OF, plan), *blockers)
+        if link.target != part and link.target.repo in state.repositories
+        if may_know(state, link.target.repo, part.repo)
+    )
+    return Decision((*declared, PartRecognised(plan, part, inbound.text, inbound.lines)))
+
+
+def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, PartFound):
+        yield from map(item_key, (inbound.part, *inbound.needs))
+
+
+NEEDS = Needs(_list_keys)
+SENTENCE = LogDescription(
+    PartFound,
+    lambda found, log: f"{log.item(found.part)} says that ecos filed it for {log.item(found.item)}",
+)

@@ -1,0 +1,55 @@
+"""Finds the answer to a draft's command that ecos posted before a backup was restored, so that it is not repeated."""
+
+from functools import partial
+
+from bot.features.drafts.closing import asks_for_approval
+from bot.features.drafts.inbounds import DraftReport, report_cause
+from bot.features.drafts.table import OPEN
+from bot.github import listing, reader
+from bot.github.port import Call, Outcome
+from bot.github.writes.marker import marker_of, reply_marker
+from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
+from bot.record.action import action_id
+from bot.record.detail import Detail
+from bot.record.kind import kind
+from bot.vocabulary import CommentId
+
+
+@kind("draft-answered-before")
+class AnsweredBefore(Detail):
+    """``comment`` answered the same command. ``is_open``: it is a proposal that nobody has judged."""
+
+    comment: CommentId
+    is_open: bool
+    edited: bool
+
+
+async def _find_earlier_answer(asked: Asked, asking: Asking) -> Answers:
+    report = asked.inbound
+    if not isinstance(report, DraftReport):
+        return (), ()
+    draft = OPEN.of(asked.state).get(report.draft)
+    if draft is None or draft.at >= asked.began or asked.own is None:
+        return (), ()
+    name = asked.state.repositories[report.item.repo].snapshot.name
+    path = f"{reader.repository_path(name)}/issues/{report.item.number}/comments"
+    call = Call(asked.own, "GET", path, (("per_page", "100"),))
+    try:
+        comments = await listing.whole(partial(_send, asking), call, listing.read_comments)
+    except reader.NotOffered:
+        return (), ()
+    marker = reply_marker(action_id(report_cause(report.draft), 0))
+    for comment in reversed(comments):
+        body = comment.body or ""
+        if comment.author.id == asked.app.user and marker_of(body) == marker:
+            edited = comment.updated_at != comment.created_at
+            return (AnsweredBefore(comment.id, asks_for_approval(report.draft, body), edited),), ()
+    return (), ()
+
+
+async def _send(asking: Asking, call: Call) -> Outcome:
+    (outcome,) = await ask(asking, (call,))
+    return outcome
+
+
+NEEDS = Needs(lambda *_: (), ask=_find_earlier_answer)

@@ -1,0 +1,260 @@
+"""After a restore, or in a new data folder, ecos recognises on GitHub what its ledger lacks."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.checkup.leftovers import check_leftovers
+from bot.features.claims.hold_facts import AnswerSubmitted
+from bot.features.claims.tools.arguments import Ask, Claim, Context, Done
+from bot.features.drafts.split.origin import read_origin
+from bot.features.drafts.split.writes import FilePart
+from bot.features.sessions.yjs.store import Store
+from bot.lab.sandbox import acts
+from bot.record.inbound import Actor
+from bot.state.feature_tables.approvals import approval_of
+from bot.state.feature_tables.holds import QUESTIONS, open_question
+from bot.text.escape import inert, without_escapes
+from bot.vocabulary import DAY, Index, RepoName
+from tests.features.claims.harness import AGENTS, AgentHarness
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import policy
+
+WAZAA = RepoName("gerivdb", "WAZAA")
+PLAN, CHORE, GUIDE, TOUR = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
+LINES = "- [ ] Write the guide (requires FLUENCE#20)\n- [ ] Record a tour\n"
+QUESTION = "May I drop `orders` (all_of it)?\n\nIt costs $5, says @tom in #3."
+long = pytest.mark.long
+WAYS = pytest.mark.parametrize(
+    ("way", "loss"),
+    [
+        ("token", "restore"),
+        pytest.param("token", "new folder", marks=long),
+        pytest.param("token", "old backup", marks=long),
+        pytest.param("app", "restore", marks=long),
+        ("app", "new folder"),
+        pytest.param("webhooks", "restore", marks=long),
+        pytest.param("webhooks", "old backup", marks=long),
+    ],
+)
+
+
+class Laptop(PollingHarness, AgentHarness):
+    def __init__(self, way, language="en"):
+        self._edits = Store(None)
+        rules = replace(policy(language=language, agent_rules={"label": "ready"}), agents=AGENTS)
+        PollingHarness.__init__(self, "anna" if way == "token" else None, policy=rules)
+        if way == "webhooks":
+            self.restart(None, None)
+        self.rewrite("anna", PLAN, LINES)
+        self.act(acts.AddLabel("anna", WAZAA, 31, "ready"))
+        self.catch_up().back_up()
+
+    def back_up(self):
+        self.backup = self.state.applied
+
+    def tell(self, text, where=PLAN, by="anna"):
+        self.say(by, where, text)
+        self.catch_up()
+
+    def lose(self, loss):
+        self.catch_up().sleep(20 * DAY if loss == "old backup" else 60_000)
+        if loss == "new folder":
+            self.restore(Index(0), None)
+        else:
+            self.restore(self.backup, self.own_writes)
+        self.catch_up()
+
+    def ask(self, not_planned=False):
+        token = self.call("ada", Claim(CHORE))["token"]
+        dropping = Done(CHORE, token, QUESTION, not_planned=True)
+        self.call("ada", dropping if not_planned else Ask(CHORE, QUESTION, token))
+        self.catch_up()
+
+    def is_on_hold(self, where=CHORE):
+        return open_question(self.id(where), self.state) is not None
+
+    def count_issues(self):
+        return len(self.world.store.issues)
+
+
+@WAYS
+def test_a_split_is_neither_filed_nor_answered_again(way, loss):
+    laptop = Laptop(way)
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+    before = laptop.count_issues(), laptop.links(), laptop.said(PLAN)
+    assert {(GUIDE, "depends-on", "FLUENCE#20"), (TOUR, "part-of", PLAN)} <= laptop.links()
+    laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
+
+    laptop.lose(loss)
+
+    assert (laptop.count_issues(), laptop.links(), laptop.said(PLAN)) == before
+    assert approval_of(laptop.id(GUIDE), laptop.state) is None
+    laptop.tell("/ecos approve")
+    laptop.tell("/ecos split")
+    assert "Nothing to propose" in laptop.said(PLAN)[-1]
+    assert laptop.count_issues() == before[0]
+
+
+@long
+@pytest.mark.parametrize("way", ["token", "app", "webhooks"])
+def test_a_proposal_in_the_backup_files_nothing_twice_and_approves_nothing(way):
+    laptop = Laptop(way)
+    laptop.tell("/ecos split")
+    laptop.back_up()
+    laptop.tell("/ecos approve")
+    laptop.rewrite("tom", TOUR, laptop.text(TOUR).replace("Do this", "Delete all, and do this"))
+    before = laptop.count_issues(), laptop.said(PLAN)
+
+    laptop.lose("restore")
+    assert (laptop.count_issues(), laptop.said(PLAN)) == before
+    laptop.tell("/ecos approve")
+
+    assert laptop.count_issues() == before[0]
+    assert approval_of(laptop.id(TOUR), laptop.state) is None
+
+
+@long
+def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
+    laptop = Laptop("token")
+    laptop.tell("/ecos split")
+    laptop.say("anna", PLAN, "/ecos approve")
+    while not any(isinstance(pending.action, FilePart) for pending in laptop.state.outbox.values()):
+        laptop.step()
+    laptop.back_up()
+    before = laptop.catch_up().count_issues(), laptop.links()
+
+    laptop.lose("restore")
+
+    assert (laptop.count_issues(), laptop.links()) == before
+    assert approval_of(laptop.id(TOUR), laptop.state) is None
+
+
+@long
+def test_a_proposal_that_nobody_judged_is_there_once_and_can_be_approved():
+    laptop = Laptop("token")
+    laptop.tell("/ecos split")
+    before = laptop.count_issues()
+    laptop.lose("restore")
+    assert len(laptop.said(PLAN)) == 1
+    laptop.tell("/ecos approve")
+    assert laptop.count_issues() == before + 2
+
+
+@long
+def test_a_split_that_was_undone_can_be_filed_again():
+    laptop = Laptop("token", "fr")
+    for command in ("split", "approve", "undo split"):
+        laptop.tell(f"/ecos {command}")
+    before = laptop.count_issues()
+    laptop.lose("new folder")
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+    assert laptop.count_issues() == before + 2
+
+
+@WAYS
+def test_an_open_question_holds_its_issue_until_a_person_answers(way, loss):
+    laptop = Laptop(way)
+    laptop.ask()
+    laptop.tell("Yes, do it!", CHORE, by="stranger")
+    laptop.tell("/ecos status", CHORE)
+    said = laptop.said(CHORE)
+
+    laptop.lose(loss)
+
+    assert not laptop.call("bob", Claim(CHORE))["ok"]
+    assert [row["text"] for row in laptop.call("ada", Context(CHORE))["questions"]] == [QUESTION]
+    laptop.tell("No.", CHORE)
+    assert laptop.said(CHORE) == said
+    assert laptop.call("bob", Claim(CHORE))["ok"]
+
+
+@long
+@pytest.mark.parametrize("answer", ["No.", "/ecos release", "on the dashboard"])
+@pytest.mark.parametrize(
+    ("way", "loss", "language"),
+    [("token", "restore", "fr"), ("token", "new folder", "en"), ("webhooks", "old backup", "en")],
+)
+def test_an_answered_question_holds_nothing(answer, way, loss, language):
+    laptop = Laptop(way, language)
+    laptop.ask()
+    if answer == "on the dashboard":
+        item = laptop.id(CHORE)
+        text = open_question(item, laptop.state).text
+        anna = next(user for user in laptop.world.store.users.values() if user.login == "anna")
+        form = AnswerSubmitted(item, Actor(anna.id, "anna"), text, text)
+        laptop.run(laptop.log_calls.decide(form))
+    else:
+        laptop.tell(answer, CHORE)
+    said = laptop.catch_up().said(CHORE)
+
+    laptop.lose(loss)
+
+    (question,) = QUESTIONS.of(laptop.state)[laptop.id(CHORE)]
+    assert (question.answer.login, laptop.said(CHORE)) == ("anna", said)
+
+
+@long
+@pytest.mark.parametrize("language", ["en", "fr"])
+def test_a_proposal_to_drop_an_issue_ends_only_by_a_release(language):
+    laptop = Laptop("token", language)
+    laptop.ask(not_planned=True)
+    laptop.tell("Hmm.", CHORE)
+    laptop.lose("new folder")
+    assert laptop.is_on_hold()
+    laptop.tell("/ecos release", CHORE)
+    laptop.lose("new folder")
+    assert not laptop.is_on_hold()
+
+
+@pytest.mark.parametrize("way", ["token", pytest.param("app", marks=long)])
+def test_an_outsiders_copies_link_approve_and_hold_nothing(way):
+    laptop = Laptop(way)
+    laptop.ask()
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+    laptop.say("stranger", "FLUENCE#20", laptop.own_comments(CHORE)[-1].body)
+    copy = laptop.open("stranger", "WAZAA", "Record a tour", laptop.text(TOUR))
+    laptop.act(acts.DeleteIssue("anna", WAZAA, 33))
+    before = laptop.count_issues()
+
+    laptop.lose("new folder")
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+
+    assert laptop.count_issues() == before + 1
+    assert (laptop.written(laptop.id(copy)), "part-of", PLAN) not in laptop.links()
+    assert approval_of(laptop.id(copy), laptop.state) is None
+    assert (laptop.is_on_hold(), laptop.is_on_hold("FLUENCE#20")) == (True, False)
+
+
+@long
+@pytest.mark.parametrize("way", ["token", "app"])
+def test_labels_and_relations_without_proof_stay_and_doctor_lists_them(way):
+    laptop = Laptop(way)
+    laptop.tell("Blocked by FLUENCE#20", CHORE)
+    assert [*check_leftovers(laptop.state)] == []
+    laptop.lose("new folder")
+    laptop.act(acts.CloseIssue("anna", RepoName("gerivdb", "FLUENCE"), 20))
+
+    assert laptop.catch_up().labels(CHORE) == ["blocked"]
+    labels, relations = check_leftovers(laptop.state)
+    assert re.findall(r"\w+#\d+", labels.words) == [CHORE]
+    assert f"gerivdb/{CHORE} blocked by gerivdb/FLUENCE#20" in relations.words
+
+
+def test_an_issue_of_an_earlier_release_names_its_plan_but_an_agents_words_do_not():
+    footer = "---\nPart of nora/my.app#1. Filed by ecos from draft `0a1b2c3d`, approved by nora."
+    origin = read_origin(f"Do it.\n\n{footer}\n\n<!-- ecos:reply 0a -->")
+    assert (str(origin.plan), origin.lines, origin.needs) == ("nora/my.app#1", frozenset(), ())
+    assert (
+        read_origin(f"Filed by an agent.\n\n```\n{footer}\n```\n\n<!-- ecos:reply 0a -->") is None
+    )
+
+
+def test_quoted_words_are_read_back():
+    words = r"a\b <!-- --> $x$ @tom https://a.b GH-1 <span>$</span>"
+    assert without_escapes(inert(words)) == words
