@@ -87,7 +87,7 @@ def read_group_file(path: Path) -> GroupFile:
 
 def address_in(entry: Entry) -> tuple[str, int]:
     try:
-        return host_and_port(str(entry.value).strip())
+        return host_and_port(str(entry.value or "").strip())
     except Misconfigured as wrong:
         raise entry.mistake(str(wrong)) from None
 

@@ -4,7 +4,7 @@ import re
 
 ADVICE = (
     "between double quotes a backslash begins an escape, which garbles a path: "
-    r"use single quotes, as in 'C:\tools\run.cmd', or write each backslash twice"
+    r"use single quotes, as in 'C:\tools\run.cmd', or write each backslash twice. Write several lines after |"
 )
 _MEANT = re.compile(r"\\[\\\"]")
 _ROOT = r"""(?:(?:^|[\s='"/])(?:[A-Za-z]:|\.\.?|~)|%\w+%|\$env:\w+|\$HOME|^/\w+)"""

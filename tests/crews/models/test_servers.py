@@ -5,6 +5,7 @@ import json
 import re
 from dataclasses import replace
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -20,6 +21,7 @@ from tests.crews.conftest import Home, Homes
 from tests.crews.provider import Behaviour, Messages, Provider, Reply, part_of, said, well
 from tests.crews.roadmap import AMPLE, PLAN, T2, W2, job, work
 from tests.end_to_end.process import ROOT, ecos
+from tests.system.network import office
 
 pytestmark = pytest.mark.long
 
@@ -156,6 +158,24 @@ def test_a_provider_is_asked_at_the_given_address(
     assert {(one["model"], one["max_tokens"]) for one in provider.settings} == {
         (name.partition("/")[2], 4_000)
     }
+
+
+@pytest.mark.parametrize("is_trusted", [True, False])
+def test_the_model_is_asked_through_an_office_proxy(homes, asking, provider, tmp_path, is_trusted):
+    certificate = office.write_certificate(tmp_path / "office.pem")
+    model = replace(asking.crew_settings.model, base_url=f"https://{office.HOST}/v1", attempts=1)
+    with (
+        office.serve_tls_relay(certificate, urlsplit(provider.url).port) as port,
+        office.serve_socks_proxy(port) as proxy,
+    ):
+        variables = {"ALL_PROXY": f"socks://127.0.0.1:{proxy}"}
+        if is_trusted:
+            variables["SSL_CERT_FILE"] = str(certificate)
+        settings = replace(asking.crew_settings, model=model, environment=tuple(variables.items()))
+        finished = homes.build(settings).run(job())
+
+    assert (finished.engine is Engine.CREW) == is_trusted
+    assert ("unknown authority" in str(finished.trouble)) != is_trusted
 
 
 def test_the_demo_asks_the_model_of_the_environment(python: Path, provider: Provider) -> None:

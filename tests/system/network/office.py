@@ -80,6 +80,18 @@ def relay(client, port):
                 (server if source is client else client).sendall(data)
 
 
+def serve_tls_relay(certificate, port):
+    """Put TLS in front of the server at ``port``."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certificate)
+
+    def handle(connection):
+        with context.wrap_socket(connection, server_side=True) as secure:
+            relay(secure, port)
+
+    return listen(handle)
+
+
 def serve_connect_proxy(port, login=None):
     """A proxy that leads every tunnel to ``port``. ``login``: the ``user:password`` that it wants."""
 
