@@ -180,6 +180,12 @@ def events_call(installation: InstallationId, issue: IssueRef) -> Call:
     return Call(installation, "GET", path, (("per_page", "100"),))
 
 
+def thread_call(installation: InstallationId, issue: IssueRef) -> Call:
+    """https://docs.github.com/rest/issues/comments#list-issue-comments. Oldest first."""
+    path = f"{repository_path(issue.repo)}/issues/{issue.number}/comments"
+    return Call(installation, "GET", path, (("per_page", "100"),))
+
+
 def editors_call(installation: InstallationId, nodes: Sequence[str]) -> Call:
     """REST does not say who edited a text, nor whether an item's text was edited."""
     body = {"query": EDITORS, "variables": {"ids": [*nodes]}}

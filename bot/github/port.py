@@ -30,7 +30,7 @@ class Call:
     method: str
     path: str
     query: tuple[tuple[str, str], ...] = ()
-    body: Mapping[str, Any] | None = None
+    body: Mapping[str, Any] | None = field(default=None, hash=False)
     imports: RepoName | None = None
     veto: Callable[[], Awaitable[str | None]] | None = field(
         default=None, compare=False, repr=False

@@ -9,7 +9,9 @@ from datetime import datetime
 from bot.github.objects import GHOST, Account, Named, actor, instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import parsed, repository_path
+from bot.record.comment import CommentKind, comment_of
 from bot.record.inbound import Actor
+from bot.record.link import Origin
 from bot.vocabulary import CommentId, InstallationId, Instant, RepoName
 
 _MEANS = {"+1": True, "-1": False}
@@ -34,6 +36,18 @@ class Thumb:
 def thumbs_call(installation: InstallationId, repo: RepoName, comment: CommentId) -> Call:
     """One page, oldest first; see ``reader.next_page``."""
     path = f"{repository_path(repo)}/issues/comments/{comment}/reactions"
+    return Call(installation, "GET", path, (("per_page", "100"),))
+
+
+def reactions_call(installation: InstallationId, repo: RepoName, text: Origin) -> Call | None:
+    """The first page of all reactions to a description or a comment; ``None`` for a review, which has none."""
+    place = f"issues/{text.item.number}"
+    if text.comment:
+        kind, number = comment_of(text.comment)
+        if kind is CommentKind.REVIEW:
+            return None
+        place = f"{'issues' if kind is CommentKind.COMMENT else 'pulls'}/comments/{number}"
+    path = f"{repository_path(repo)}/{place}/reactions"
     return Call(installation, "GET", path, (("per_page", "100"),))
 
 

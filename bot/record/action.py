@@ -61,12 +61,14 @@ class Reply(Action):
 
     ``mistaken``: digests of the commands, if the reply does nothing but explain their mistakes. Once all are corrected,
     it is withdrawn. ``folds``: earlier replies to the same questions are folded; false in older logs.
+    ``was_posted``: the text had its answer before a restore, so the comment is only looked for.
     """
 
     item: IssueId
     messages: tuple[Message, ...]
     mistaken: tuple[str, ...] = ()
     folds: bool = False
+    was_posted: bool = False
 
 
 @kind("react")

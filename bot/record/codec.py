@@ -49,6 +49,7 @@ class WrittenReply(msgspec.Struct, omit_defaults=True):
     messages: tuple[Tagged, ...]
     mistaken: tuple[str, ...] = ()
     folds: bool = False
+    was_posted: bool = False
 
 
 class WrittenAnswer(msgspec.Struct):
@@ -254,7 +255,9 @@ def _wire(noun: Any) -> Any:
             noun.cause, noun.based_on, noun.observed, noun.policy, noun.rules, facts, actions
         )
     if shape is Reply:
-        return WrittenReply(noun.item, _tag_all(noun.messages), noun.mistaken, noun.folds)
+        return WrittenReply(
+            noun.item, _tag_all(noun.messages), noun.mistaken, noun.folds, noun.was_posted
+        )
     return WrittenAnswer(_tag_all(noun.messages)) if shape is OperatorAnswered else noun
 
 
@@ -267,7 +270,7 @@ def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
 
 
 def _reply(wire: WrittenReply) -> Reply:
-    return Reply(wire.item, _untag_all(wire.messages), wire.mistaken, wire.folds)
+    return Reply(wire.item, _untag_all(wire.messages), wire.mistaken, wire.folds, wire.was_posted)
 
 
 def _answered(wire: WrittenAnswer) -> OperatorAnswered:

@@ -5,7 +5,10 @@ from enum import StrEnum
 from bot.frozen import dataclass
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
-from bot.vocabulary import DraftId, IssueId, TextId
+from bot.vocabulary import DAY, DraftId, Duration, IssueId, TextId
+
+EXPIRY = Duration(14 * DAY)
+"""How long a proposal waits for an answer."""
 
 
 class Purpose(StrEnum):

@@ -249,3 +249,16 @@ class SilenceChanged(Fact):
     """Base of the facts that change until when the thread of ``item`` is muted."""
 
     item: IssueId
+
+
+@kind("command-ran")
+class CommandRan(Fact):
+    """A command that was written ``at`` this time set a matter at ``item``, or took it back (``undoes``).
+
+    ``matter`` is a digest.
+    """
+
+    item: IssueId
+    matter: str
+    undoes: bool
+    at: Instant

@@ -5,7 +5,7 @@ from typing import ClassVar
 
 from bot.frozen import dataclass
 from bot.record.kind import kind
-from bot.record.observed import Lacks
+from bot.record.observed import Hindrance, Lacks
 from bot.record.text import Span
 from bot.vocabulary import IssueId
 
@@ -25,6 +25,7 @@ class MistakeKind(StrEnum):
     TOO_LONG = "too-long"
     TOO_MANY_COMMANDS = "too-many-commands"
     NOT_ADDED = "not-added"
+    EDITED_UNREAD = "edited-unread"
     NOT_PERMITTED = "not-permitted"
     NO_SUCH_ITEM = "no-such-item"
     NO_SUCH_LINK = "no-such-link"
@@ -118,3 +119,14 @@ class MistakeNoted(Message):
     words: Span | None = None
     command: str | None = None
     suggestion: str | None = None
+
+
+@kind("not-run")
+class NotRun(Message):
+    """A late ``command`` did not run. ``item``: the one that changed. Without a ``command``, none of the text did."""
+
+    failed: ClassVar[bool] = True
+
+    why: Hindrance
+    command: str = ""
+    item: IssueId | None = None

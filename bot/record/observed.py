@@ -1,12 +1,18 @@
 """What a decision knew from outside the log. Stored with it, so that it can be repeated without GitHub."""
 
+from enum import StrEnum
+
 from bot.frozen import dataclass, field
 from bot.record.detail import Detail, Details
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import kind
+from bot.record.link import Origin
 from bot.vocabulary import (
+    DAY,
     CommentId,
+    Duration,
     Instant,
+    IssueId,
     IssueRef,
     Permission,
     RepoId,
@@ -102,3 +108,51 @@ class Observed:
     items: tuple[ItemSeen, ...] = ()
     overtaken: CommentId | None = None
     details: Details = field(default_factory=Details)
+
+
+LATE = Duration(5 * 60_000)
+"""A command that is read later than this runs only if what it refers to has not changed."""
+OLDEST = Duration(14 * DAY)
+"""No older command runs."""
+
+
+class Hindrance(StrEnum):
+    """Why a late command does not run."""
+
+    TOO_OLD = "too-old"
+    TIME_OVER = "time-over"
+    CLOSED = "closed"
+    REOPENED = "reopened"
+    EDITED = "edited"
+    PUSHED = "pushed"
+    OVERRULED = "overruled"
+    EXPIRED = "expired"
+
+
+class EarlierAnswer(StrEnum):
+    """What the reactions of a command show."""
+
+    NONE = "none"
+    RAN = "ran"
+    FAILED = "failed"
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """What happened to ``item`` after a command was written."""
+
+    item: IssueId
+    what: Hindrance
+
+
+@kind("read-late")
+class ReadLate(Detail):
+    """The commands at ``origin`` are read after ``age``, in whole hours, and GitHub shows ``changes`` since.
+
+    ``earlier``: the answer of an ecos whose log is lost, as before a restore.
+    """
+
+    origin: Origin
+    age: Duration
+    earlier: EarlierAnswer = EarlierAnswer.NONE
+    changes: tuple[Change, ...] = ()

@@ -205,3 +205,7 @@ class Source:
     installation: InstallationId | None
     repository: RepositorySnapshot | None
     sender: Actor
+
+
+FROM_A_LIST = DeliveryId("listed-edit")
+"""In place of the delivery of an edit that a list showed: the text before it may never have been read."""

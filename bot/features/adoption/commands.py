@@ -9,7 +9,7 @@ from bot.features.adoption.facts import ADOPTED_IN, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.adoption import adopted_by, listed
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.reversal import Act, Reversal
 from bot.record.inbound import RepositorySnapshot
@@ -87,7 +87,11 @@ def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
     return _stop(state.repositories[act.item.repo].snapshot, speaker, state)
 
 
-MEANINGS = (CommandHandler(Adopt, _adopt),)
+MEANINGS = (
+    CommandHandler(
+        Adopt, _adopt, subject=lambda command: Subject(matter="adoption", undoes=command.stop)
+    ),
+)
 REVERSAL = Reversal(
     _adopted_at,
     _take_back,

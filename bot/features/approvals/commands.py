@@ -5,11 +5,18 @@ from typing import ClassVar
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, holder_of
+from bot.orchestrator.inputs.command_answer import (
+    Answer,
+    CommandHandler,
+    Speaker,
+    Subject,
+    holder_of,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.observed import Hindrance
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import EDITS, SETTLING, Approval, TextApproved
 from bot.state.model import State
@@ -75,7 +82,9 @@ ROW = CommandSpec(
     aliases=("approve text",),
     natural=("/ecos approve text",),
 )
-MEANING = CommandHandler(ApproveText, _approve)
+MEANING = CommandHandler(
+    ApproveText, _approve, subject=lambda _: Subject((None,), (Hindrance.EDITED,))
+)
 WORDINGS = (
     MessageRenderer(ApprovalConfirmed, _confirmed),
     MessageRenderer(ApprovalRefused, _refused),

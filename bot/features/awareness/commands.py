@@ -16,6 +16,7 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     item_meant,
     other_repository,
     right_in,
@@ -173,9 +174,24 @@ def _elsewhere(command: Acting, where: RepositorySnapshot | None, state: State) 
     return other_repository(command.target, where, state)
 
 
+def _describe_subject(command: Silence | Unsilence | Digest) -> Subject:
+    items = (command.target,)
+    match command:
+        case Silence():
+            return Subject(items, matter=f"silence {command.rule.value}", lasts=command.duration)
+        case Unsilence():
+            return Subject(items, matter=f"silence {command.rule.value}", undoes=True)
+        case Digest():
+            return Subject(items, matter="digest", undoes=command.stop)
+
+
 MEANINGS = (
-    CommandHandler(Silence, _silence, elsewhere=_elsewhere, in_order=True),
-    CommandHandler(Unsilence, _unsilence, elsewhere=_elsewhere, in_order=True),
+    CommandHandler(
+        Silence, _silence, elsewhere=_elsewhere, in_order=True, subject=_describe_subject
+    ),
+    CommandHandler(
+        Unsilence, _unsilence, elsewhere=_elsewhere, in_order=True, subject=_describe_subject
+    ),
     CommandHandler(Silenced, lambda command, speaker, situation: Answer(SilencesShown())),
-    CommandHandler(Digest, _digest, elsewhere=_elsewhere),
+    CommandHandler(Digest, _digest, elsewhere=_elsewhere, subject=_describe_subject),
 )

@@ -10,11 +10,12 @@ from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.findings import needs
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.observed import Hindrance
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.feature_tables.waivers import WAIVED
@@ -116,7 +117,14 @@ def _pull(speaker: Speaker, situation: Situation) -> IssueId | Answer:
     return item
 
 
+_WAIVING = Subject((None,), (Hindrance.CLOSED, Hindrance.EDITED, Hindrance.PUSHED), matter="waiver")
+_UNWAIVING = Subject((None,), matter="waiver", undoes=True)
 MEANINGS = (
-    CommandHandler(Waive, _waive, reads=lambda _, here, state: reads(here, state) if here else ()),
-    CommandHandler(Unwaive, _unwaive),
+    CommandHandler(
+        Waive,
+        _waive,
+        reads=lambda _, here, state: reads(here, state) if here else (),
+        subject=lambda _: _WAIVING,
+    ),
+    CommandHandler(Unwaive, _unwaive, subject=lambda _: _UNWAIVING),
 )

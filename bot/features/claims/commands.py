@@ -18,6 +18,7 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     holder_of,
     item_meant,
     item_named,
@@ -25,7 +26,8 @@ from bot.orchestrator.inputs.command_answer import (
     right_in,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.message import MistakeKind, MistakeNoted, NotRun
+from bot.record.observed import Hindrance
 from bot.record.snapshots import Actor, RepositorySnapshot
 from bot.state.feature_tables.agents import Consent, agent_named
 from bot.state.feature_tables.claims import CLAIMS
@@ -163,6 +165,8 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     if speaker.shown not in (None, wait_version(item, state)):
         return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
     by, claim = holder_of(speaker, state), CLAIMS.of(state).get(item)
+    if verb is Verb.RELEASE and claim and claim.holder.agent and speaker.is_before(claim.began):
+        return Answer(NotRun(Hindrance.OVERRULED, verb.value))
     if claim and claim.holder.has_name_of(by):  # a comment names no instance
         by = replace(by, instance=claim.holder.instance)
     token = claim.token if claim and claim.holder.is_same(by) else None
@@ -206,6 +210,23 @@ def _elsewhere(
     return other_repository(command.target, where, state)
 
 
+def _describe_subject(command: OnIssue) -> Subject:
+    items = (command.target,)
+    match command:
+        case Claim():
+            return Subject(items, (Hindrance.CLOSED,), matter="work", lasts=command.duration)
+        case Release():
+            return Subject(items, matter="work", undoes=True)
+        case Done():
+            return Subject(
+                items, (Hindrance.CLOSED, Hindrance.REOPENED, Hindrance.EDITED), matter="work"
+            )
+
+
+def _describe_consent(command: Agent) -> Subject:
+    return Subject(matter=f"agent {command.name.casefold()}", undoes=command.stop)
+
+
 def _consent(command: Agent, speaker: Speaker, situation: Situation) -> Answer:
     agent, by = agent_named(command.name, situation.known), speaker.provenance
     if speaker.origin is None:
@@ -220,8 +241,8 @@ def _consent(command: Agent, speaker: Speaker, situation: Situation) -> Answer:
 
 MEANINGS = (
     CommandHandler(Ready, _ready),
-    CommandHandler(Claim, _act, _reads, _elsewhere),
-    CommandHandler(Release, _act, _reads, _elsewhere),
-    CommandHandler(Done, _act, _reads, _elsewhere),
-    CommandHandler(Agent, _consent),
+    CommandHandler(Claim, _act, _reads, _elsewhere, subject=_describe_subject),
+    CommandHandler(Release, _act, _reads, _elsewhere, subject=_describe_subject),
+    CommandHandler(Done, _act, _reads, _elsewhere, subject=_describe_subject),
+    CommandHandler(Agent, _consent, subject=_describe_consent),
 )

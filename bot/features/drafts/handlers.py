@@ -41,15 +41,17 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     item_meant,
     right_in,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.reversal import Act, Reversal
-from bot.record.draft import Purpose
+from bot.record.draft import EXPIRY, Purpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance
-from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
+from bot.record.observed import Hindrance
 from bot.record.text import Span
 from bot.state.feature_tables.sessions import sessions_at
 from bot.state.model import State
@@ -147,6 +149,8 @@ def _approve(command: Approve, speaker: Speaker, situation: Situation) -> Answer
     if isinstance(found, MistakeNoted):
         return Answer(found)
     draft = OPEN.of(situation.known)[found]
+    if speaker.late and speaker.at > max(draft.at, draft.shown_at) + EXPIRY:
+        return Answer(NotRun(Hindrance.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
         return Answer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=found))
     outcome = verdict(found, speaker.provenance, speaker.at, situation)
@@ -161,6 +165,8 @@ def _reject(command: Reject, speaker: Speaker, situation: Situation) -> Answer:
     if isinstance(found, MistakeNoted):
         return Answer(found)
     draft = OPEN.of(situation.known)[found]
+    if speaker.is_before(draft.at):
+        return Answer(NotRun(Hindrance.OVERRULED, "reject"))
     facts = (DraftEnded(found, Ending.REJECTED, speaker.provenance),)
     return Answer(DraftSettled(draft.item, found, Ending.REJECTED, draft.purpose), facts)
 
@@ -216,11 +222,33 @@ def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | Mi
     return found[0]
 
 
+def _describe_docs(command: Docs) -> Subject:
+    """A draft awaits approval anyway. Only what goes on by itself can be overruled."""
+    if not (command.auto or command.tick or command.stop):
+        return Subject()
+    return Subject((command.issue,), matter=f"docs {command.purpose.value}", undoes=command.stop)
+
+
+def _describe_split(command: Split) -> Subject:
+    return Subject((command.issue,), (Hindrance.CLOSED, Hindrance.EDITED))
+
+
+def _describe_approval(command: Approve) -> Subject:
+    def is_rejection(later: object) -> bool:
+        if not isinstance(later, Reject):
+            return False
+        return command.draft is None or later.draft in (None, command.draft)
+
+    return Subject((None,), (Hindrance.CLOSED, Hindrance.EDITED), revoked_by=is_rejection)
+
+
 MEANINGS = (
-    CommandHandler(Docs, _docs, elsewhere=needs.places_of, in_order=True),
+    CommandHandler(Docs, _docs, elsewhere=needs.places_of, in_order=True, subject=_describe_docs),
     CommandHandler(Research, _research, elsewhere=needs.places_of, in_order=True),
-    CommandHandler(Split, _split, elsewhere=needs.places_of, in_order=True),
-    CommandHandler(Approve, _approve, reads=needs.judging),
+    CommandHandler(
+        Split, _split, elsewhere=needs.places_of, in_order=True, subject=_describe_split
+    ),
+    CommandHandler(Approve, _approve, reads=needs.judging, subject=_describe_approval),
     CommandHandler(Reject, _reject, reads=needs.judging),
     CommandHandler(Drafts, _list, reads=needs.listing),
 )

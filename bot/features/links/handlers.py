@@ -23,6 +23,7 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     item_meant,
     item_named,
 )
@@ -36,7 +37,8 @@ from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, LinkVouched, Origin, Provenance
-from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.message import MistakeKind, MistakeNoted, NotRun
+from bot.record.observed import Change, Hindrance
 from bot.record.text import Span
 from bot.state.keys import item_key
 from bot.state.model import Proof, State
@@ -85,6 +87,9 @@ def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> Answe
         if mention and name_lookup.foreign(mention, speaker.repository, situation.known):
             words = Span(speaker.text, mention.start, mention.end)
             return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM, words))
+    record = situation.known.links.get(link)
+    if record and record.native.declined is not None and speaker.is_before(record.native.heard_at):
+        return Answer(NotRun(Hindrance.OVERRULED, "link"))
     declared = LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at)
     return _declare(declared, situation.known)
 
@@ -131,6 +136,8 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
         if (link.source == source or link.relation is Relation.RELATES)
         and command.relation in (None, link.relation)
     )
+    if _has_newer_text(meant, speaker, situation.known):
+        return Answer(NotRun(Hindrance.OVERRULED, "unlink"))
     gone = tuple(link for link in meant if records[link].declaration or records[link].live)
     stays = tuple(link for link in meant if records[link].native.theirs)
     confirmed = UnlinkConfirmed(gone, stays, () if meant else between)
@@ -153,6 +160,8 @@ def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) ->
     between = _between(ends, situation)
     unsure = (link for link in between if not records[link].confirmed)
     links = tuple(link for link in unsure if _is_meant(link, command, ends))
+    if _has_newer_text(links, speaker, situation.known):
+        return Answer(NotRun(Hindrance.OVERRULED, "confirm"))
     if not links:
         guessed = tuple(
             one for one in guesses(between, situation.known) if _is_meant(one, command, ends)
@@ -167,6 +176,28 @@ def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) ->
         LinkVouched(link, speaker.provenance, _texts(records[link].live)) for link in links
     )
     return Answer(MentionsConfirmed(links), facts)
+
+
+def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> bool:
+    """Whether a text that the writer of a late command could not have read states one of ``links``."""
+    if speaker.late is None:
+        return False
+    for origin in {proof.origin for link in links for proof in state.links[link].live}:
+        if origin.comment:
+            statement = state.statements.get(origin)
+            if statement is not None and speaker.is_before(statement.at):
+                return True
+        elif Change(origin.item, Hindrance.EDITED) in speaker.late.changes:
+            return True
+    return False
+
+
+def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> Subject:
+    ends = command.source, command.target
+    edits = () if isinstance(command, syntax.Link) else (Hindrance.EDITED,)
+    if isinstance(command, syntax.Unlink):
+        return Subject(ends, inspects=edits, matter="link", undoes=True)
+    return Subject(ends, (Hindrance.CLOSED,), edits, matter="link", is_lasting=True)
 
 
 def _texts(proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
@@ -230,7 +261,11 @@ CALLED = LogDescription(
     LinkCalled, lambda call, log: f"{who(call.provenance)} called link: {log.link(call.link)}"
 )
 MEANINGS = (
-    CommandHandler(syntax.Link, _link, awaits=_awaited, regroups=_name_regrouped),
-    CommandHandler(syntax.Unlink, _unlink, reads=list_order_keys, removes=_named),
-    CommandHandler(syntax.Confirm, _confirm, regroups=_name_regrouped),
+    CommandHandler(
+        syntax.Link, _link, awaits=_awaited, regroups=_name_regrouped, subject=_describe_subject
+    ),
+    CommandHandler(
+        syntax.Unlink, _unlink, reads=list_order_keys, removes=_named, subject=_describe_subject
+    ),
+    CommandHandler(syntax.Confirm, _confirm, regroups=_name_regrouped, subject=_describe_subject),
 )

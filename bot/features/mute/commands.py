@@ -6,7 +6,7 @@ from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
+from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
@@ -114,4 +114,9 @@ def _unmute(command: Unmute, speaker: Speaker, situation: Situation) -> Answer:
     return Answer(UnmuteConfirmed(news), facts, in_silence=True)
 
 
-MEANINGS = (CommandHandler(Mute, _mute), CommandHandler(Unmute, _unmute))
+MEANINGS = (
+    CommandHandler(
+        Mute, _mute, subject=lambda command: Subject((None,), matter="mute", lasts=command.duration)
+    ),
+    CommandHandler(Unmute, _unmute, subject=lambda _: Subject((None,), matter="mute", undoes=True)),
+)

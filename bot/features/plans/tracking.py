@@ -14,6 +14,7 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     item_meant,
     other_repository,
     right_in,
@@ -24,6 +25,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.observed import Hindrance
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED
 from bot.state.fold.facts import Fold
@@ -148,10 +150,30 @@ def _sentence(fact: TrackingChanged, log: LogText) -> str:
     return f"{who(fact.provenance)} made {log.item(fact.item)} {role}"
 
 
+def _describe_subject(command: Track | Untrack) -> Subject:
+    if isinstance(command, Untrack):
+        return Subject((command.target,), matter="tracking", undoes=True)
+    return Subject((command.target,), (Hindrance.CLOSED,), matter="tracking", is_lasting=True)
+
+
 ROWS = (_row(Track), _row(Untrack))
 MEANINGS = (
-    CommandHandler(Track, _answer, elsewhere=_elsewhere, in_order=True, regroups=_name_plan),
-    CommandHandler(Untrack, _answer, elsewhere=_elsewhere, in_order=True, regroups=_name_plan),
+    CommandHandler(
+        Track,
+        _answer,
+        elsewhere=_elsewhere,
+        in_order=True,
+        regroups=_name_plan,
+        subject=_describe_subject,
+    ),
+    CommandHandler(
+        Untrack,
+        _answer,
+        elsewhere=_elsewhere,
+        in_order=True,
+        regroups=_name_plan,
+        subject=_describe_subject,
+    ),
 )
 FOLD = Fold(TrackingChanged, _fold)
 WORDING = MessageRenderer(TrackingReply, _render)

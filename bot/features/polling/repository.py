@@ -25,6 +25,7 @@ from bot.record.comment import CommentKind
 from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Received
+from bot.record.snapshots import FROM_A_LIST
 from bot.state.feature_tables.agents import bot_works_in
 from bot.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
 from bot.webhooks.translate import Malformed, Texts, Translated, translate
@@ -131,7 +132,8 @@ class RepositoryPoll:
             around = webhooks.envelope(work.home.snapshot, work.access, self.default_branch)
             try:
                 payload = json.dumps(around | hook.payload).encode()
-                meaning = translate(hook.event, DELIVERY, payload, texts)
+                delivery = FROM_A_LIST if hook.unread else DELIVERY
+                meaning = translate(hook.event, delivery, payload, texts)
             except Malformed as mistake:
                 context.warn(f"{cause} is left out: {mistake}")
                 continue
@@ -206,8 +208,7 @@ class RepositoryPoll:
             if self._pace.beside_webhooks:
                 threads.leave_out_known(work, thread)
         app, edits = work.around.app or work.state.app, await changed.editors()
-        commands = Instant(max(self._began, work.context.now - DAY))
-        window, each = Window(since, commands, edits, app.user if app else None), []
+        window, each = Window(since, self._began, edits, app.user if app else None), []
         for thread in changed.all.values():
             known = self._pace.beside_webhooks and not thread.differs.other
             hooks = webhooks.hooks_of(thread, replace(window, since=FOREVER) if known else window)

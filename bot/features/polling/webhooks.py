@@ -5,7 +5,7 @@ Each has the item as it is now, like a webhook that comes late.
 
 from collections.abc import Iterator, Mapping
 
-from bot.frozen import dataclass, field
+from bot.frozen import dataclass, field, replace
 from bot.github.changes import (
     ChangedComment,
     ChangedItem,
@@ -42,6 +42,7 @@ _EVENTS = {
 class Hook:
     """``name`` says which change it is, so that one which is found again is logged once. Without a name, it only
     brings the state up to date. ``listed``: as an import would log it, so that no command runs.
+    ``unread``: an edit of a text whose commands may never have been read.
     """
 
     name: str | None
@@ -49,6 +50,7 @@ class Hook:
     event: str
     payload: Json
     listed: bool = False
+    unread: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +137,7 @@ class Thread:
 
 @dataclass(frozen=True, slots=True)
 class Window:
-    """What changed ``since`` then is new. Commands run if they were written from ``commands`` on.
+    """What changed ``since`` then is new. Commands get an answer if they were written from ``commands`` on.
 
     ``edits``: by node id, as ``read_editors`` returns them. ``me``: ecos's account.
     """
@@ -232,7 +234,8 @@ def _text(thread: Thread, window: Window) -> Iterator[Hook]:
         original = read.updated_at == read.created_at or (node in window.edits and edit is None)
         fresh = original and read.created_at >= window.commands
         opened = {"action": "opened", "sender": author} if fresh else rewritten
-        yield _of_item(thread, "opened", read.created_at, opened)
+        hook = _of_item(thread, "opened", read.created_at, opened)
+        yield replace(hook, unread=not original and read.created_at >= window.commands)
     elif thread.differs.body and editor is not None:
         yield _of_item(thread, None, read.updated_at, rewritten)
 
@@ -305,8 +308,9 @@ def _comment(thread: Thread, comment: Written, window: Window) -> Hook:
     if review and not edited:
         payload["review"] = comment.json | {"updated_at": comment.json["submitted_at"]}
     name = f"comment/{comment.id}@{at or 0}" if edited else f"comment/{comment.id}"
-    old = not edited and comment.created_at < max(window.commands, thread.arrived)
-    return Hook(name, at or comment.created_at, event, payload, listed=old)
+    is_old = comment.created_at < max(window.commands, thread.arrived)
+    listed, unread = is_old and not edited, edited and not is_old
+    return Hook(name, at or comment.created_at, event, payload, listed, unread)
 
 
 def _of_item(thread: Thread, name: str | None, at: Instant, payload: Json) -> Hook:

@@ -144,6 +144,7 @@ def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Re
         act: row
         for row in REVERSALS.rows
         for act in row.acts(item, known)
+        if not speaker.is_before(act.at)  # A late command cannot mean what ecos did after it.
         if where is None
         or act.link is None
         or all(may_know(known, end.repo, where.id) for end in (act.link.source, act.link.target))

@@ -19,7 +19,7 @@ from bot.github.writes.own_comments import (
 )
 from bot.github.writes.repetition import settle_at, slow_retry, too_soon
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
-from bot.record.action import Withdraw
+from bot.record.action import Reply, Withdraw
 from bot.vocabulary import Instant
 
 
@@ -35,6 +35,8 @@ async def reply(task: Task) -> Result:
             return await _keep_one(task, looked)
         if (wait := too_soon(task, looked.at)) is not None:
             return wait
+    if isinstance(task.action, Reply) and task.action.was_posted:
+        return Performed(status=0, as_of=task.as_of, already=True)
     body = {"body": signed(task.text, reply_marker(task.id))}
     call = Call(task.installation, "POST", f"{thread_path(task)}/comments", body=body)
     meaning = await ask(task, call, read_comment)

@@ -1,8 +1,8 @@
 """Takes each received cause to its decision in the log: gather, decide, agree.
 
-Causes that concern one item are decided in the order of the log; others do not wait for them. An exception while
-gathering, in a rule, or when the decision is folded on trial parks its cause: only an entry that is in the log may stop
-the replica.
+Causes that concern one item are decided in the order of the log; others do not wait for them. So are the late
+commands of one repository. An exception while gathering, in a rule, or when the decision is folded on trial parks its
+cause: only an entry that is in the log may stop the replica.
 """
 
 from collections import deque
@@ -26,14 +26,15 @@ from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import broken, raised_at
 from bot.record.entry import ENTRY_LIMIT
-from bot.record.inbound import Inbound
+from bot.record.inbound import CommentWritten, Inbound
 from bot.record.listed import PageListed
+from bot.record.observed import LATE
 from bot.record.payload import Decided, Parked
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import Waiting
 from bot.state.slice import reads, slice_of
-from bot.vocabulary import Duration, InstallationId, Instant
+from bot.vocabulary import Duration, InstallationId, Instant, RepoId
 
 FRESH = Duration(60_000)
 
@@ -114,6 +115,9 @@ class DecisionWorker:
         self._turns = CauseQueue(context.scheduler, context.limits.gathering, surveying.blocks)
         self._lanes: dict[Hashable, deque[str]] = {}
         self._joined: set[str] = set()
+        self._last_late: dict[RepoId, str] = {}
+        self._follows: dict[str, str] = {}
+        """The cause of a late command → that of the one before it in its repository."""
         surveying.opened = self._turns.look
         waiting = context.state.waiting
         for cause in sorted(waiting, key=lambda cause: waiting[cause].received):
@@ -130,6 +134,7 @@ class DecisionWorker:
         if cause in self._joined or not self._waits(cause):
             return
         self._joined.add(cause)
+        self._order_late_command(cause)
         lane = lane_for(self._context.inbounds[cause], cause)
         if lane in self._lanes:
             self._lanes[lane].append(cause)
@@ -137,10 +142,26 @@ class DecisionWorker:
             self._lanes[lane] = deque((cause,))
             self._context.scheduler.start(self._in_order(lane))
 
+    def _order_late_command(self, cause: str) -> None:
+        """A command may build on one in another thread. In a backlog, no time lies between them."""
+        context, inbound = self._context, self._context.inbounds[cause]
+        if not isinstance(inbound, CommentWritten) or inbound.comment.body is None:
+            return
+        if inbound.imported or context.now - inbound.comment.updated_at < LATE:
+            return
+        if "/ecos" not in (context.words(inbound.comment.body) or "").casefold():
+            return
+        repo = inbound.item.id.repo
+        if repo in self._last_late:
+            self._follows[cause] = self._last_late[repo]
+        self._last_late[repo] = cause
+
     async def _in_order(self, lane: Hashable) -> None:
         context, causes = self._context, self._lanes[lane]
         while causes:
             cause = causes[0]
+            if cause in self._follows:
+                await context.decided(self._follows.pop(cause))
             while before := self._waits(cause):
                 await self._decide(cause)
                 if context.state.waiting.get(cause) is before:  # nothing about it was logged

@@ -12,7 +12,7 @@ from bot.github import reader
 from bot.github.grant import grant_call, read_lacks
 from bot.github.port import Call, Outcome
 from bot.github.standing import stands
-from bot.orchestrator.decide import relation_recheck, repository_recheck
+from bot.orchestrator.decide import late_lookups, relation_recheck, repository_recheck
 from bot.orchestrator.decide.github_lookups import TARGET_LIMIT, LookupInputs, Questions
 from bot.orchestrator.decide.writer_rights import Rights
 from bot.orchestrator.inputs.incoming_text import has_left, is_imported, place_of
@@ -97,10 +97,9 @@ async def gather(
     if has_left(inbound, state):
         await repository_recheck.await_return(asking, inbound, state)
         return Gathered(state, app, looked, wanted=frozenset(questions.wanted))
-    examined = False
-    for heard in filter(None, (hear(incoming, looked) for incoming in look.spoken)):
+    heard_texts = [*filter(None, (hear(incoming, looked) for incoming in look.spoken))]
+    for heard in heard_texts:
         questions.ask_about(heard)
-        examined |= _examined(heard.reading)
     for clues in read_clues(inbound, state, looked.contents, look.grammar):
         questions.ask_about_pull(clues)
     where, own = place_of(inbound, state)
@@ -112,6 +111,7 @@ async def gather(
         found.append(seen)
     if (doubt := relation_recheck.question(inbound, state)) is not None:
         found.append(await _related(asking, *doubt))
+    examined = any(_examined(heard.reading) for heard in heard_texts)
     if examined and (lacks := await _lacks(asking, own)) is not None:
         found.append(lacks if around.webhooks else Lacks(lacks.permissions))
     asked = Asked(
@@ -125,6 +125,7 @@ async def gather(
         questions.wanted,
         around.began(),
     )
+    found += await late_lookups.look_up(heard_texts, questions.permissions, asked, asking)
     for need in NEEDS.rows:
         if need.ask is not None:
             details, texts = await need.ask(asked, asking)

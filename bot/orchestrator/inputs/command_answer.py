@@ -13,13 +13,14 @@ from bot.record.fact import Fact
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Link, Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.observed import Hindrance, ReadLate
 from bot.record.text import Span
 from bot.state.feature_tables.agents import agent_of_bot
 from bot.state.feature_tables.claims import TERMINAL, Holder
 from bot.state.model import State
 from bot.state.visibility import may_know, may_name
 from bot.text.mentions import Mention
-from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId, UserId
+from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 OPERATOR = UserId(0)
 """The person at the terminal of ecos's own machine: no GitHub account, and every right."""
@@ -32,7 +33,7 @@ class Speaker:
     """Who gives a command, with what right, when, in which text, and where.
 
     ``origin`` and ``repository`` are absent on the terminal, where everything may be named. ``shown``: as in
-    ``CommandSubmitted``.
+    ``CommandSubmitted``. ``late``: if the command is read long after it was written.
     """
 
     provenance: Provenance
@@ -41,6 +42,11 @@ class Speaker:
     origin: Origin | None = None
     repository: RepositorySnapshot | None = None
     shown: TextId | None = None
+    late: ReadLate | None = None
+
+    def is_before(self, later: Instant) -> bool:
+        """Whether the command is read late, and was written before the time ``later``."""
+        return self.late is not None and self.at < later
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +60,26 @@ class Answer:
     facts: tuple[Fact, ...] = ()
     in_silence: bool = False
     failed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Subject:
+    """What a command refers to. If it is read late, it runs only if that has not changed."""
+
+    items: tuple[Mention | None, ...] = ()
+    """``None`` is the thread's item."""
+    hindered_by: tuple[Hindrance, ...] = ()
+    """The changes of ``items`` after which it does not run."""
+    inspects: tuple[Hindrance, ...] = ()
+    """The changes that its handler judges itself, in ``Speaker.late``."""
+    matter: str = ""
+    """What it sets at ``items``, or ``undoes``. It does not run once a later command has done the opposite."""
+    undoes: bool = False
+    lasts: Duration | None = None
+    is_lasting: bool = False
+    """Whether its effect outlasts the closing of ``items``."""
+    revoked_by: Callable[[object], bool] | None = None
+    """For a command that no other can undo: whether a later one in the thread, which has yet to run, revokes it."""
 
 
 AnyCommand = TypeVar("AnyCommand", bound=Command)
@@ -82,6 +108,7 @@ class CommandHandler(Generic[AnyCommand]):
     awaits: Callable[[AnyCommand], Iterable[Mention]] = lambda _: ()
     regroups: Callable[[AnyCommand], Iterable[Mention | None]] = lambda _: ()
     """The items whose parts, parents or originals it may change; ``None`` is the thread's item."""
+    subject: Callable[[AnyCommand], Subject] = lambda _: Subject()
 
 
 def submitter(by: Actor, repo: RepoId, situation: Situation) -> Provenance:

@@ -41,6 +41,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.listed import PageListed
+from bot.record.snapshots import FROM_A_LIST
 from bot.state.feature_tables.agents import bot_works_in, is_mute
 from bot.state.feature_tables.commands_run import commands_have_run
 from bot.state.feature_tables.plans import ENTRIES
@@ -58,6 +59,8 @@ class IncomingText:
     for it, and it is not an edit of a comment; it can be ignored if it has no links or commands. ``newer``: the comment
     changed after its known version. ``displaced``: a bot's edit replaced this description of a person's pull request
     by ``bot_text``, which does not count.
+    ``listed``: it was edited, and none of its commands has been read before.
+    ``created``: when its first version was written, if the commands count from then.
     """
 
     origin: Origin
@@ -75,6 +78,13 @@ class IncomingText:
     newer: bool = False
     displaced: bool = False
     bot_text: TextId | None = None
+    listed: bool = False
+    created: Instant | None = None
+
+    @property
+    def written_at(self) -> Instant:
+        """When its commands were written."""
+        return self.created or self.at
 
     @property
     def mute(self) -> bool:
@@ -279,6 +289,9 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
                 # a list of its new repository may have come first, where `#8` means another issue
                 again = _body(item, item.author, known, opening=True)
                 return tuple(replace(one, commands=False, owed=True) for one in again)
+            if source.delivery == FROM_A_LIST and not commands_have_run(Origin(item.id), known):
+                texts = _body(item, source.sender, known, opening=True, rewriting=True)
+                return tuple(replace(text, listed=True) for text in texts)
             if change is ItemChange.EDITED and rewritten:
                 return _body(item, source.sender, known, rewriting=True)
             # nor does an edit of the title alone. If the body is new all the same, it counts as its author's until the
@@ -322,7 +335,8 @@ def _body(
     if (late or item.body == old) and not owed and not opening:
         return ()
     at, new = item.updated_at, statement is None and item.id not in ENTRIES.of(known)
-    return (IncomingText(origin, item.body, old, by, at, opening, late, owed, unrecorded=new),)
+    text = IncomingText(origin, item.body, old, by, at, opening, late, owed, unrecorded=new)
+    return (replace(text, created=item.created_at) if opening else text,)
 
 
 def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[IncomingText, ...]:
@@ -333,6 +347,7 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
     gone = statement is not None and statement.at == GONE
     if gone or me in (comment.author.id, by.id):
         return ()
+    listed = inbound.source.delivery == FROM_A_LIST and not commands_have_run(origin, known)
     return (
         IncomingText(
             origin,
@@ -347,5 +362,7 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
             replaced=inbound.replaced,
             unrecorded=statement is None and not inbound.edited,
             newer=statement is not None and statement.at < comment.updated_at,
+            listed=listed,
+            created=comment.created_at if listed else None,
         ),
     )

@@ -249,6 +249,9 @@ def _commands(
     """
     if not incoming.commands or not reading.placed:
         return ()
+    if incoming.listed:  # Nobody knows who wrote which line, or when.
+        unread = Mistake(MistakeKind.EDITED_UNREAD, 0, 0)
+        return tuple(replace(placed, command=unread) for placed in reading.placed)
     if not incoming.edited:
         return reading.placed
     now = looked.contents.get(incoming.text) if incoming.text is not None else None

@@ -6,6 +6,7 @@ from bot.commands import command as syntax
 from bot.commands.catalogue import row_of
 from bot.commands.parser import Placed, parse_line
 from bot.commands.row import Group
+from bot.frozen import replace
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
 from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker, submitter
 from bot.orchestrator.inputs.decision import NOTHING, Decision
@@ -13,6 +14,7 @@ from bot.orchestrator.inputs.incoming_text import source_of
 from bot.orchestrator.inputs.quoted_input import TYPED, noted
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
+from bot.orchestrator.rules import late_command
 from bot.orchestrator.rules.command_table import answer, in_order
 from bot.record.action import Action, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
@@ -24,10 +26,13 @@ from bot.record.inbound import (
     RepositorySnapshot,
 )
 from bot.record.link import Origin, Provenance
-from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
+from bot.record.observed import EarlierAnswer, ReadLate
 from bot.state.feature_tables.silence import silent_until
 from bot.state.feature_tables.standing_back import is_left_to_rival
-from bot.vocabulary import Permission
+from bot.vocabulary import Permission, TextId
+
+_EDITED_UNREAD = MistakeNoted(MistakeKind.EDITED_UNREAD)
 
 
 def command(inbound: Inbound, situation: Situation) -> Decision:
@@ -68,11 +73,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
         new = tuple(placed for placed in new if not _is_about_drafts(placed))
     if text is None or not new:
         return NOTHING
-    right = situation.right(heard.incoming.by.id, repository.id)
-    by = heard.incoming.by
-    speaker = Speaker(
-        Provenance(by.id, by.login, right), heard.incoming.at, text, origin, repository
-    )
+    speaker = _make_speaker(heard, text, repository, situation)
     answers = [*_answers(new, speaker, situation)]
     silent = silent_until(origin.item, situation.known) > situation.now
     muted = silent and not any(one.in_silence for one in answers)
@@ -84,14 +85,15 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
         if _failed(one) or not (may_reply or _acts(placed))
     )
     now = correction.mistaken(heard, wrong, situation.known)
-    facts: list[Fact] = [
-        CommandsHandled(origin, tuple(sorted(digests)), now, not heard.incoming.edited)
-    ]
+    is_first = not heard.incoming.edited or heard.incoming.listed
+    facts: list[Fact] = [CommandsHandled(origin, tuple(sorted(digests)), now, is_first)]
     facts += [fact for one in answers for fact in one.facts]
     if is_rivals:
         return Decision(tuple(facts))
-    if situation.observed.app.as_user and not right.covers(Permission.TRIAGE):
+    if situation.observed.app.as_user and not speaker.provenance.right.covers(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
+    if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
+        return Decision(tuple(facts), _recall_reply(origin, answers, wrong))
     old = correction.unreact(origin, now, situation.known) if heard.incoming.edited else ()
     face = (*old, *correction.react(origin, Reaction.CONFUSED if now else Reaction.ROCKET))
     if muted:  # a reaction notifies nobody
@@ -108,6 +110,30 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
         facts.append(ReplyWithheld(origin.item))
         actions += reply_limit.notice(origin.item, situation)
     return Decision(tuple(facts), (*actions, *face))
+
+
+def _make_speaker(
+    heard: ReadText, text: TextId, repository: RepositorySnapshot, situation: Situation
+) -> Speaker:
+    by, origin = heard.incoming.by, heard.incoming.origin
+    provenance = Provenance(by.id, by.login, situation.right(by.id, repository.id))
+    late_texts = situation.observed.details.every(ReadLate)
+    late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
+    at = heard.incoming.written_at if late else heard.incoming.at
+    return Speaker(provenance, at, text, origin, repository, late=late)
+
+
+def _recall_reply(
+    origin: Origin, answers: Sequence[Answer], wrong: tuple[str, ...]
+) -> tuple[Action, ...]:
+    """Have the reply that is on GitHub already looked for: ecos may have to withdraw it one day.
+
+    Its marker depends on its place among the actions, so 👀 comes first again.
+    """
+    messages = _messages(answers)
+    mistaken = wrong if origin.comment and all(map(_failed, answers)) else ()
+    reply = Reply(origin.item, messages, mistaken, was_posted=True)
+    return (*correction.react(origin, Reaction.EYES), reply) if messages else ()
 
 
 def _failed(answered: Answer) -> bool:
@@ -135,7 +161,7 @@ def _terminal(inbound: OperatorSpoke, situation: Situation) -> Decision:
     speaker = Speaker(
         Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TYPED
     )
-    answered = answer(meant, speaker, situation)
+    answered = _run(meant, speaker, situation)
     return Decision((*answered.facts, OperatorAnswered(_messages((answered,)))))
 
 
@@ -165,13 +191,30 @@ def _answer(
     meant: syntax.Command | syntax.Mistake, speaker: Speaker, situation: Situation
 ) -> Answer:
     if isinstance(meant, syntax.Mistake):
-        return Answer(noted(meant, speaker.text))
+        is_unread = meant.kind is MistakeKind.EDITED_UNREAD
+        return Answer(_EDITED_UNREAD if is_unread else noted(meant, speaker.text))
     row = row_of(meant)
     needed = Permission.READ if row.only_asks(meant) else row.permission
     if not speaker.provenance.right.covers(needed):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, needed.name.lower()))
-    return answer(meant, speaker, situation)
+    if (refusal := late_command.refuse(meant, speaker, situation)) is not None:
+        return Answer(refusal)
+    return _run(meant, speaker, situation)
+
+
+def _run(meant: syntax.Command, speaker: Speaker, situation: Situation) -> Answer:
+    answered = answer(meant, speaker, situation)
+    if _failed(answered):
+        return answered
+    ran = late_command.record(meant, speaker, situation)
+    return replace(answered, facts=(*answered.facts, *ran))
 
 
 def _messages(answers: Sequence[Answer]) -> tuple[Message, ...]:
-    return tuple(one.message for one in answers if one.message is not None)
+    """Why a whole text did not run is said once."""
+    messages: list[Message] = []
+    for message in filter(None, (answered.message for answered in answers)):
+        is_about_text = isinstance(message, NotRun) or message == _EDITED_UNREAD
+        if not (is_about_text and message in messages):
+            messages.append(message)
+    return tuple(messages)

@@ -13,6 +13,7 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     item_meant,
     item_named,
 )
@@ -30,6 +31,8 @@ from bot.record.message import (
 )
 from bot.record.observed import Lacks
 from bot.registry import Registry, derived
+from bot.state.feature_tables.last_commands import NO_ITEM
+from bot.state.keys import item_key
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.mentions import Mention
@@ -77,6 +80,9 @@ def reads(
     """The keys that ``command`` reads in the thread of ``here``, besides those of the items that it names."""
     meaning = _meaning_of(command)
     yield from meaning.reads(command, here, state)
+    subject = meaning.subject(command)
+    if subject.matter and not subject.items:
+        yield item_key(NO_ITEM)
     if here is not None and where is not None:
         regrouped = _list_regrouped(command, here, where, state)
         for guard in LINK_GUARDS.rows:
@@ -101,6 +107,10 @@ def elsewhere(
 
 def awaited(command: syntax.Command) -> Iterable[Mention]:
     return _meaning_of(command).awaits(command)
+
+
+def subject_of(command: syntax.Command) -> Subject:
+    return _meaning_of(command).subject(command)
 
 
 def in_order(command: syntax.Command | syntax.Mistake) -> bool:

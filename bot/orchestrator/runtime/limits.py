@@ -3,7 +3,7 @@
 from bot.crews import settings
 from bot.frozen import dataclass, field
 from bot.github.writes.task import WriteTimeouts
-from bot.record.draft import Spent
+from bot.record.draft import EXPIRY, Spent
 from bot.vocabulary import DAY, HOUR, Duration
 
 MOST_DOUBLINGS = 20
@@ -77,7 +77,7 @@ class Limits:
     roll_up_gap: Duration = Duration(30_000)
     thumbs: Duration = Duration(60_000)
     redraft: Duration = Duration(60_000)
-    expiry: Duration = Duration(14 * DAY)
+    expiry: Duration = EXPIRY
     run: Spent = settings.RUN
     day: Spent = settings.DAY
     gathering: int = 64

@@ -40,10 +40,11 @@ from bot.record.message import (
     Message,
     MistakeKind,
     MistakeNoted,
+    NotRun,
     StatusShown,
     WhyShown,
 )
-from bot.record.observed import Lacks
+from bot.record.observed import OLDEST, Lacks
 from bot.registry import Registry, derived
 from bot.state import repo_settings
 from bot.state.feature_tables.plans import ENTRIES
@@ -51,7 +52,7 @@ from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, Language, Relation, Visibility
+from bot.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.work.endings import ending
 from bot.work.plan import progress
 from bot.work.reasons import Why
@@ -406,6 +407,14 @@ def _mistake(noted: MistakeNoted, audience: Audience) -> str:
     )
 
 
+def _not_run(message: NotRun, audience: Audience) -> str:
+    item = message.item
+    name = audience.name(item) if item is not None and audience.readable(item) else ""
+    return TEXTS[audience.language].not_run(
+        why=message.why.value, command=message.command, name=name, days=OLDEST // DAY
+    )
+
+
 REASONS = Registry[Callable[[IssueId, Audience], Iterable[str]]]()
 WORDINGS = Registry[MessageRenderer[Any]](
     MessageRenderer(HelpShown, _help),
@@ -417,5 +426,6 @@ WORDINGS = Registry[MessageRenderer[Any]](
         LimitReached,
         lambda _, audience: TEXTS[audience.language].limit_reached(most=REPLY_BUDGET),
     ),
+    MessageRenderer(NotRun, _not_run),
     MessageRenderer(MistakeNoted, _mistake),
 )

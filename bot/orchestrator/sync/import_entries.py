@@ -1,7 +1,7 @@
 """Turns listed items and comments into entries of the log.
 
 The new parts of a page share one entry, and a comment that cannot name an item gets none. A changed part is decided
-alone, like a late webhook. Commands are not answered, since they were not meant for ecos.
+alone, like a late webhook. Commands from before ecos came are not answered, since they were not meant for it.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -15,6 +15,7 @@ from bot.orchestrator.decide.writer_rights import Rights, rights_in
 from bot.orchestrator.inputs.name_lookup import grammar_of
 from bot.orchestrator.inputs.text_parsing import reading_of
 from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync import import_commands
 from bot.orchestrator.sync.import_piece import Batch, Import, Piece
 from bot.record.inbound import (
     Actor,
@@ -68,6 +69,7 @@ class Entries:
         """
         work, batch = self.work, Batch(self.work.state.applied)
         for found in filter(self._is_news, page):
+            await import_commands.answer_description(work, found)
             checked = found.kind is ItemKind.PULL_REQUEST and found.state is ItemState.OPEN
             known = IssueId(work.repo, found.number) in work.state.items
             if known or (checked and work.changed is not None and not work.scans):
@@ -102,6 +104,8 @@ class Entries:
         for found in page:
             state, item = work.state, IssueId(work.repo, found.number)
             if item not in state.items or item in work.gone or found.body is None:
+                continue
+            if await import_commands.answer_comment(work, found):
                 continue
             origin, name = Origin(item, found.id), f"{found.number}/{found.id}@{found.updated_at}"
             known = state.statements.get(origin)

@@ -8,6 +8,7 @@ from bot.record.detail import CheckKept, Ended
 from bot.record.fact import (
     GONE,
     BodySeen,
+    CommandRan,
     CommandsHandled,
     EntriesRead,
     EvidenceStated,
@@ -134,6 +135,7 @@ SENTENCES = Registry[LogDescription[Any]](
     LogDescription(
         LinkRestored, lambda fact, say: f"both ends are known again: {say.link(fact.link)}"
     ),
+    LogDescription(CommandRan, lambda fact, say: f"the command was written {when(fact.at)}"),
     LogDescription(
         CommandsHandled,
         lambda fact, say: (

@@ -6,6 +6,7 @@ from typing import Any, Generic, TypeVar
 from bot.frozen import dataclass, replace
 from bot.record.fact import (
     BodySeen,
+    CommandRan,
     CommandsHandled,
     EntriesRead,
     EvidenceStated,
@@ -29,7 +30,7 @@ from bot.record.link import (
 )
 from bot.registry import Registry, derived
 from bot.state import deliveries, graph, imports, keys, tables
-from bot.state.feature_tables import commands_run, plans
+from bot.state.feature_tables import commands_run, last_commands, plans
 from bot.state.feature_tables.approvals import Edit, note_edit
 from bot.state.fold import away, moves
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
@@ -254,6 +255,7 @@ FOLDS = Registry[Fold[Any]](
     Fold(LinkVouched, _vouch),
     Fold(LinkRestored, lambda branch, fact, index, now: away.restore(branch, fact.link, index)),
     Fold(CommandsHandled, _handle_commands),
+    Fold(CommandRan, last_commands.note),
     Fold(OperatorAnswered, _keep_nothing),
     Fold(ReplyWithheld, _keep_nothing),
 )

@@ -134,7 +134,7 @@ def test_a_command_runs_once_over_restarts() -> None:
 
 
 @pytest.mark.parametrize("stopped", [False, True])
-def test_a_command_runs_up_to_a_day_later_and_older_texts_still_count(stopped: bool) -> None:
+def test_texts_still_count_beside_commands_that_are_too_old(stopped: bool) -> None:
     harness = PollingHarness()
     harness.sleep(HOUR)
     harness.say("anna", "WAZAA#31", "/ecos link FLUENCE#20")
@@ -142,13 +142,13 @@ def test_a_command_runs_up_to_a_day_later_and_older_texts_still_count(stopped: b
     harness.open("anna", "WAZAA", "Old", "Part of #29\n\n/ecos link DevTools#162")
     harness.sleep(2 * HOUR)
     harness.say("anna", "WAZAA#29", COMMAND)
-    harness.sleep(DAY - HOUR)
+    harness.sleep(14 * DAY - HOUR)
     if stopped:
         harness.die()
     harness.catch_up()
     parts = {(part, "part-of", "WAZAA#29") for part in ("WAZAA#31", "WAZAA#32")}
     assert {link for link in harness.links() if link[1] != "relates"} == {USES, *parts}
-    assert [len(harness.said(f"WAZAA#{number}")) for number in (29, 31, 32)] == [1, 0, 0]
+    assert [len(harness.said(f"WAZAA#{number}")) for number in (29, 31, 32)] == [1, 1, 1]
 
 
 def test_an_edited_command_does_not_run() -> None:
@@ -163,7 +163,9 @@ def test_an_edited_command_does_not_run() -> None:
     harness.rewrite("anna", new, COMMAND)
     harness.catch_up()
     assert USES not in harness.links()
-    assert harness.said("WAZAA#29") == harness.said(new) == []
+    assert harness.said("WAZAA#29") == harness.said(new)
+    (reply,) = harness.said(new)
+    assert "I did not run them" in reply
 
 
 def test_a_command_from_before_the_first_start_does_not_run() -> None:

@@ -87,6 +87,8 @@ STRINGS = {
     "HelpShown.topic": "a command's name",
     "MistakeNoted.command": "a command's name",
     "MistakeNoted.suggestion": "a word of ours: a right, a command, a repository",
+    "NotRun.command": "a command's name",
+    "CommandRan.matter": "a digest",
     "CommandsHandled.digests": "digests of commands",
     "CommandsHandled.mistaken": "some of the same digests",
     "CrewAnswered.step": "one of our own steps",

@@ -338,9 +338,9 @@ def test_github_away_is_asked_again_and_loses_nothing() -> None:
     assert [type(one) for one in harness.payloads()].count(Received) > 0
 
 
-@pytest.mark.parametrize(("host", "replies"), [("github.com", 0), ("ghes.example", 1)])
+@pytest.mark.parametrize(("host", "fetched"), [("github.com", 0), ("ghes.example", 1)])
 def test_lost_webhooks_are_looked_for_as_long_as_that_github_keeps_them(
-    host: str, replies: int, monkeypatch: pytest.MonkeyPatch
+    host: str, fetched: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Github.com keeps them for three days, an Enterprise Server for seven."""
     monkeypatch.setattr(virtual, "App", lambda id_: App(id_, f"https://{host}", host))
@@ -352,4 +352,5 @@ def test_lost_webhooks_are_looked_for_as_long_as_that_github_keeps_them(
     harness.world.faults = FaultPlan()
     harness.wait(HOUR)
 
-    assert len(harness.said("WAZAA#29")) == replies
+    assert len(missed(harness)) == fetched
+    assert len(harness.said("WAZAA#29")) == 1

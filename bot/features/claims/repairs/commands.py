@@ -18,6 +18,7 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     holder_of,
     item_meant,
     other_repository,
@@ -30,6 +31,7 @@ from bot.record.detail import Detail
 from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.record.observed import Hindrance
 from bot.record.text import Place, Span, salted
 from bot.state.feature_tables.agents import agent_of_bot
 from bot.state.feature_tables.attempts import need_of
@@ -186,6 +188,7 @@ MEANING = CommandHandler(
     _reads,
     lambda command, *place: other_repository(command.target, *place),
     in_order=True,
+    subject=lambda command: Subject((command.target,), (Hindrance.CLOSED, Hindrance.PUSHED)),
 )
 NEEDS = Needs(lambda *_: (), ask=_store_typed_wish)
 WORDINGS = (MessageRenderer(RepairRefused, _refused), MessageRenderer(RepairWaits, _waits))

@@ -14,6 +14,7 @@ from bot.orchestrator.inputs.command_answer import (
     Answer,
     CommandHandler,
     Speaker,
+    Subject,
     item_meant,
     item_named,
     other_repository,
@@ -81,5 +82,9 @@ def _reads(command: Stop, here: IssueId | None, state: State) -> Iterator[str]:
 
 
 MEANING = CommandHandler(
-    Stop, _stop, _reads, lambda command, *place: other_repository(command.target, *place)
+    Stop,
+    _stop,
+    _reads,
+    lambda command, *place: other_repository(command.target, *place),
+    subject=lambda command: Subject((command.target,), matter="work"),
 )

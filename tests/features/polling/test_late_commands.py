@@ -1,0 +1,300 @@
+"""A command that was written while ecos was away runs if what it refers to has not changed, or else gets a reply."""
+
+from dataclasses import replace
+from unittest.mock import patch
+
+import pytest
+
+from bot.features.polling import webhooks
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.record.inbound import OperatorSpoke
+from bot.record.payload import Received
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.waivers import WAIVED
+from bot.vocabulary import DAY, FOREVER, HOUR, Language
+from tests.features.polling.harness import ROUND, PollingHarness
+from tests.replica.harness import place, policy
+
+PLAN, PULL, CHORE, OTHER = "WAZAA#29", "WAZAA#30", "WAZAA#31", "FLUENCE#20"
+LINK, BLOCKED = f"/ecos blocked by {OTHER}", (CHORE, "depends-on", OTHER)
+LINES = "- [ ] Load tests\n- [ ] Alerts\n"
+long = pytest.mark.long
+WAYS = [
+    "token",
+    pytest.param("token, stopped", marks=long),
+    pytest.param("App", marks=long),
+    pytest.param("missed webhooks", marks=long),
+    pytest.param("lost webhooks", marks=long),
+]
+
+
+class Laptop(PollingHarness):
+    """``way``: how it learns what happened while it was away. An hour passes after each act of a person."""
+
+    def __init__(self, way="token", rules=policy()):
+        self.way = way
+        super().__init__("anna" if "token" in way else None, policy=rules)
+        if "webhooks" in way:
+            self.restart(None, None)
+
+    def tell(self, where, text):
+        self.say("anna", where, text)
+        self.catch_up()
+
+    def leave(self):
+        self.world.faults = FaultPlan(webhooks=WebhookRates(dropped=1.0))
+        self.sleep(HOUR)
+        return self
+
+    def write(self, where, text, by="anna"):
+        comment = self.say(by, where, text)
+        self.sleep(HOUR)
+        return comment
+
+    def do(self, act, where, **fields):
+        self.act(act("anna", place(where).repo, place(where).number, **fields))
+        self.sleep(HOUR)
+
+    def come_back(self, after=2 * DAY):
+        self.sleep(after + (3 * DAY if self.way == "lost webhooks" else 0))
+        self.world.faults = FaultPlan()
+        if self.way not in ("token", "App"):
+            self.die()
+        self.catch_up().catch_up()
+        assert self.warnings == []
+
+    def refusal(self, where):
+        (reply,) = [text for text in self.said(where) if "did not run" in text]
+        return reply
+
+
+@pytest.fixture(params=WAYS)
+def laptop(request):
+    return Laptop(request.param)
+
+
+def test_commands_run_in_order_if_nothing_has_changed(laptop):
+    laptop.leave().write(CHORE, LINK)
+    laptop.write(PLAN, "/ecos claim #31")
+    laptop.write(CHORE, "/ecos release")
+    laptop.write(CHORE, "It can wait.")
+    new = laptop.open("anna", "WAZAA", "New", "/ecos uses #31")
+    laptop.come_back()
+
+    assert laptop.links() >= {BLOCKED, (new, "uses", CHORE)}
+    assert [len(laptop.said(where)) for where in (CHORE, new)] == [1, 1]
+    assert not CLAIMS.of(laptop.state)
+
+
+def test_a_command_runs_for_14_days_and_then_gets_one_reply(laptop):
+    laptop.leave().write(PLAN, "/ecos uses FLUENCE#20\n/ecos claim #31")
+    laptop.sleep(4 * DAY)
+    laptop.write(CHORE, LINK)
+    laptop.come_back(10 * DAY)
+    laptop.die()
+    laptop.catch_up()
+
+    assert BLOCKED in laptop.links()
+    assert (PLAN, "uses", OTHER) not in laptop.links()
+    (reply,) = laptop.said(PLAN)
+    assert reply == (
+        "That command did not run: I was away when it was written, and it is now more than 14 days old. "
+        "If you still want it, write it in a new comment."
+    )
+
+
+@pytest.mark.parametrize("closed", [CHORE, pytest.param(OTHER, marks=long)])
+def test_no_link_is_made_with_an_issue_that_was_closed_since(laptop, closed):
+    laptop.leave().write(CHORE, LINK)
+    laptop.do(acts.CloseIssue, closed)
+    laptop.come_back()
+
+    assert BLOCKED not in laptop.links()
+    assert "has been closed since" in laptop.refusal(CHORE)
+
+
+def test_a_waiver_does_not_cover_a_later_commit(laptop):
+    laptop.tell(PULL, LINK)
+    laptop.leave().write(PULL, "/ecos waive")
+    laptop.do(acts.Push, PULL)
+    laptop.come_back()
+
+    assert not WAIVED.of(laptop.state)
+    assert "has commits that may be newer" in laptop.refusal(PULL)
+
+
+@long
+@pytest.mark.parametrize("pushed", ["before ecos left", "before the waiver"])
+def test_a_waiver_covers_an_earlier_commit(laptop, pushed):
+    laptop.do(acts.Push, PULL)
+    laptop.tell(PULL, LINK)
+    laptop.leave()
+    if pushed == "before the waiver":
+        laptop.do(acts.Push, PULL)
+    laptop.write(PULL, "/ecos waive")
+    if pushed == "before ecos left":
+        laptop.write(PULL, "Thanks")
+    laptop.come_back()
+
+    assert laptop.id(PULL) in WAIVED.of(laptop.state)
+
+
+@pytest.mark.parametrize(
+    "since",
+    [
+        "rejected",
+        *(
+            pytest.param(since, marks=long)
+            for since in ("nothing", "rejected by a stranger", "edited", "redrafted", "expired")
+        ),
+    ],
+)
+def test_an_approval_files_only_what_is_still_wanted(laptop, since):
+    laptop.rewrite("anna", PLAN, LINES)
+    laptop.tell(PLAN, "/ecos split")
+    (proposal,) = (c for c in laptop.own_comments(PLAN) if "ecos:section draft" in c.body)
+    before = len(laptop.world.store.issues)
+    laptop.leave().sleep(15 * DAY if since == "expired" else 0)
+    laptop.write(PLAN, "/ecos approve")
+    if since.startswith("rejected"):
+        laptop.write(PLAN, "/ecos reject", "anna" if since == "rejected" else "stranger")
+    if since == "edited":
+        laptop.rewrite("anna", PLAN, "- [ ] Alerts\n")
+    if since == "redrafted":
+        laptop.edit("anna", proposal.id, proposal.body.replace("`Alerts`", "`Pages`"))
+    laptop.come_back()
+
+    filed = len(laptop.world.store.issues) - before
+    assert filed == (2 if since in ("nothing", "rejected by a stranger") else 0)
+    replies = "\n".join(laptop.said(PLAN))
+    refusals = ("did not run", "Nothing was approved", "it is not open")
+    assert any(words in replies for words in refusals) == (not filed)
+
+
+@long
+@pytest.mark.parametrize(
+    ("command", "act", "fields", "why"),
+    [
+        ("split", acts.EditIssue, {"body": LINES}, "has been edited since"),
+        ("approve-text", acts.EditIssue, {"title": "Else"}, "has been edited since"),
+        ("claim", acts.CloseIssue, {}, "has been closed since"),
+        ("claim for 8h", acts.Comment, {"body": "Hello"}, "the time that it names is over"),
+    ],
+)
+def test_a_reply_says_what_has_changed(laptop, command, act, fields, why):
+    laptop.leave().write(CHORE, f"/ecos {command}")
+    laptop.do(act, CHORE, **fields)
+    laptop.come_back()
+
+    assert laptop.said(CHORE) == [laptop.refusal(CHORE)]
+    assert why in laptop.refusal(CHORE)
+
+
+@long
+def test_done_does_not_close_what_a_person_has_reopened_since():
+    laptop = Laptop()
+    laptop.tell(CHORE, "/ecos claim")
+    laptop.leave().write(CHORE, "/ecos done")
+    laptop.do(acts.CloseIssue, CHORE)
+    laptop.do(acts.ReopenIssue, CHORE)
+    laptop.come_back()
+
+    assert laptop.world.store.issues[laptop.id(CHORE)].open
+    assert "has been reopened since" in laptop.refusal(CHORE)
+
+
+@long
+def test_unlink_leaves_what_a_later_text_states(laptop):
+    laptop.tell(CHORE, LINK)
+    laptop.leave().write(CHORE, f"/ecos unlink {OTHER}")
+    laptop.rewrite("anna", CHORE, f"Blocked by {OTHER}")
+    laptop.come_back()
+
+    assert BLOCKED in laptop.links()
+
+
+@long
+def test_a_later_command_that_ran_first_overrules_it(laptop):
+    laptop.leave().write(CHORE, "/ecos track")
+    laptop.propose(Received(OperatorSpoke("root", ("untrack", CHORE))), "terminal:1")
+    laptop.come_back()
+
+    assert laptop.shown(CHORE) == []
+    assert "overruled" in laptop.refusal(CHORE)
+
+
+@long
+def test_a_command_that_was_edited_before_it_was_read_gets_one_reply(laptop):
+    comment = laptop.leave().write(CHORE, "/ecos blocked by FLUENCE#2")
+    laptop.edit("anna", comment, LINK)
+    laptop.come_back()
+
+    if laptop.way == "missed webhooks":  # they have both versions
+        assert BLOCKED in laptop.links()
+        return
+    laptop.edit("anna", comment, f"{LINK}\n\nPlease")
+    (reply,) = laptop.catch_up().said(CHORE)
+    assert "edited before I could read its commands" in reply
+
+
+def test_a_stranger_gets_no_reply_under_a_token():
+    laptop = Laptop()
+    laptop.leave().write(CHORE, "/ecos status", "stranger")
+    laptop.come_back(20 * DAY)
+
+    assert laptop.said(CHORE) == []
+
+
+@long
+def test_the_reply_is_french_too():
+    laptop = Laptop(rules=replace(policy(), language=Language.FRENCH))
+    laptop.leave().write(CHORE, LINK)
+    laptop.come_back(20 * DAY)
+
+    assert "elle date maintenant de plus de 14 jours" in laptop.said(CHORE)[0]
+
+
+@long
+def test_what_an_earlier_version_passed_over_stays_silent():
+    """It logged a command that was older than a day as a listed text."""
+    laptop = Laptop("token, stopped")
+    laptop.leave().write(CHORE, LINK)
+    new = laptop.open("anna", "WAZAA", "New", "/ecos help")
+    hooks_of = webhooks.hooks_of
+
+    def pass_over(thread, window):
+        return hooks_of(thread, replace(window, commands=FOREVER))
+
+    laptop.sleep(2 * DAY)
+    with patch.object(webhooks, "hooks_of", pass_over):
+        laptop.wait(45_000)
+    assert laptop.id(new) in laptop.state.items
+    laptop.come_back()
+
+    assert laptop.said(CHORE) == laptop.said(new) == []
+
+
+@long
+@pytest.mark.parametrize("way", ["token, stopped", "App"])
+def test_after_a_restore_an_answered_command_has_its_effect_and_no_second_answer(way):
+    laptop = Laptop(way)
+    backup = laptop.state.applied
+    laptop.tell(CHORE, "/ecos uses FLUENCE#20")
+    laptop.tell(CHORE, "/ecos claim")
+    laptop.do(acts.CloseIssue, CHORE)
+    laptop.sleep(20 * DAY)
+    laptop.restore(backup, laptop.own_writes).catch_up()
+
+    assert (CHORE, "uses", OTHER) in laptop.links()
+    assert len(laptop.said(CHORE)) == 1
+
+
+@long
+def test_a_clock_that_is_ahead_makes_no_command_too_old():
+    laptop = Laptop("missed webhooks")
+    laptop.ahead = 20 * DAY
+    laptop.say("anna", CHORE, LINK)
+    laptop.wait(ROUND)
+
+    assert BLOCKED in laptop.links()
