@@ -329,6 +329,19 @@ def test_hidden_writes_change_the_order_of_open_ones_only_through_the_shared_rat
     assert sorted(list_writes(Course(), exists=True)) == sorted(list_writes(Course(), exists=False))
 
 
+@pytest.mark.xfail(
+    strict=True, reason="a change of any repository makes the decisions under way start again"
+)
+def test_archiving_a_hidden_repository_does_not_delay_a_reply() -> None:
+    opened = Open(Visibility.PUBLIC, Visibility.PRIVATE, alias=True)
+    turns = (says("/ecos unmute\n\n/ecos doctor", 29) + does("part", after=250, other=7),)
+    hidden = (does("archive", 7, after=1),)
+
+    with_hidden = writes(played(opened, turns, hidden, exists=True))
+
+    assert with_hidden == writes(played(opened, turns, hidden, exists=False))
+
+
 @pytest.mark.parametrize("number", [7, 8], ids=["a known item", "no such item"])
 def test_a_hidden_name_takes_the_same_calls_as_one_that_does_not_exist(number: int) -> None:
     turns = (says(f"/ecos status gerivdb/Vault#{number}", by="rita"),)
