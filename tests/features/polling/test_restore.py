@@ -240,7 +240,7 @@ def test_labels_and_relations_without_proof_stay_and_doctor_lists_them(way):
     laptop.lose("new folder")
     laptop.act(acts.CloseIssue("anna", RepoName("gerivdb", "FLUENCE"), 20))
 
-    assert laptop.catch_up().labels(CHORE) == ["blocked"]
+    assert laptop.catch_up().labels(CHORE) == ["ready", "blocked"]
     labels, relations = check_leftovers(laptop.state)
     assert re.findall(r"\w+#\d+", labels.words) == [CHORE]
     assert f"gerivdb/{CHORE} blocked by gerivdb/FLUENCE#20" in relations.words
