@@ -251,7 +251,7 @@ class Bot:
         if journal is None or not as_user:
             return self.github
         sealing = Sealing(self.github, self._attribution, journal, now)
-        return AsUser(sealing, owners, lambda: self.state, journal)
+        return AsUser(sealing, owners, lambda: self.state)
 
     def _attributed(self, github: GitHub) -> GitHub:
         """The replicas of a PBFT group accept only what GitHub sent."""

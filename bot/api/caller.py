@@ -180,9 +180,7 @@ async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
     if grant.queues:  # a worker
         return Caller(grant, Holder(), frozenset(), frozenset(), access, ports)
     state = access.state()
-    repos = [
-        repo for repo, one in state.repositories.items() if not state.suspended(one.installation)
-    ]
+    repos = [repo for repo, one in state.repositories.items() if not state.is_cut_off(one)]
     if grant == OPERATOR:
         return Caller(grant, TERMINAL, frozenset(repos), frozenset(repos), access, ports)
     agent, user = access.agent(grant)

@@ -19,11 +19,15 @@ _BY_ITEM = (
 
 
 def seen_by(
-    state: State, sees: Collection[RepoId] | None, upstream: Collection[IssueId] | None = None
+    state: State,
+    sees: Collection[RepoId] | None,
+    upstream: Collection[IssueId] | None = None,
+    out_of_reach: Collection[RepoId] = (),
 ) -> State:
     """``state`` with the repositories ``sees`` alone, for reading; ``None``: all of them.
 
     ``upstream``: if anything is hidden, only these items remain of the repositories that ecos does not serve.
+    ``out_of_reach``: hidden repositories that the viewer would see otherwise. What they block stays blocked.
 
     Rows are filtered when they are read, so the cost does not depend on the number of items. Not filtered are the
     policy, the queues, features' tables that belong to no item, and items that a row refers to, such as the pull
@@ -45,7 +49,9 @@ def seen_by(
     def both(link: Link) -> bool:
         return link.source.repo in repos and link.target.repo in repos
 
-    seen = state.branch()
+    seen = (
+        _Beside(state, seen_by(state, {*sees, *out_of_reach})) if out_of_reach else state.branch()
+    )
     seen.repositories = Map({repo: state.repositories[repo] for repo in repos})
     seen.names = _Rows(state.names, lambda name: state.names.get(name) in repos)
     seen.former = _Rows(state.former, lambda name: state.former.get(name) in repos)
@@ -63,6 +69,17 @@ def seen_by(
         {table.name: _of_feature(table, state, repos) for table in FEATURE_TABLES.rows}
     )
     return seen
+
+
+class _Beside(State):
+    """A copy of ``state`` that knows a ``wider`` one, with the repositories that are out of reach."""
+
+    def __init__(self, state: State, wider: State) -> None:
+        self.__dict__.update(state.__dict__)
+        self._wider = wider
+
+    def with_out_of_reach(self) -> State:
+        return self._wider
 
 
 def _of_feature(table: FeatureTable[Any, Any], state: State, repos: Collection[RepoId]) -> Any:

@@ -14,6 +14,8 @@ from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
+from bot.state.reach import list_deadlines
+from bot.state.visibility import may_know_in_reach
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, UserId, Visibility
 
 TRUSTED = Duration(300_000)
@@ -72,11 +74,17 @@ class Viewers:
             found = await asyncio.gather(*(self._sees(user, repo) for repo in private))
             answers = dict(zip(private, found, strict=True))
         state, public = parts.state, self._public()  # they may have changed meanwhile
+        reached = (repo for repo, home in state.repositories.items() if not home.is_out_of_reach)
         sees = frozenset(
-            repo for repo in state.repositories if everything or repo in public or answers.get(repo)
+            repo for repo in reached if everything or repo in public or answers.get(repo)
         )
         if len(sees) < len(state.repositories):
-            state = seen_by(state, sees, self._upstream(state, sees))
+            lost = [
+                repo
+                for repo in list_deadlines(state)
+                if everything or any(may_know_in_reach(state, repo, seen) for seen in sees)
+            ]
+            state = seen_by(state, sees, self._upstream(state, sees), lost)
             sees = frozenset(state.repositories)
         audience = Audience(state, parts.ledger.text, parts.pages, now=parts.now())
         role = partial(self._role, user)

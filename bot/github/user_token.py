@@ -6,20 +6,20 @@ may write. ecos has a made-up account, :data:`STAND_IN`.
 
 import re
 from collections.abc import Callable, Collection
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from bot.errors import Outage
 from bot.github.listing import whole
 from bot.github.own.attribution import ACCOUNT, SLUG
-from bot.github.own.journal import Journal
 from bot.github.port import REFUSED, Answer, Call, GitHub, NoAnswer, Outcome
-from bot.github.reader import installation_repositories_call, read_repositories, segment
+from bot.github.reader import NotOffered, installation_repositories_call, read_repositories, segment
 from bot.record.observed import STAND_IN
-from bot.record.policy import Candidate, Selection, selects
+from bot.record.policy import is_left_out_by_name
 from bot.state.imports import token_installation
 from bot.state.model import State
-from bot.vocabulary import InstallationId, UserId, Visibility
+from bot.vocabulary import InstallationId, RepoName, UserId
 
 _MISSING = Answer(404, body={"message": "Not Found"})
 _INSTALLATION_OF = re.compile(r"(/repos/[^/]+/[^/]+)/installation")
@@ -30,8 +30,7 @@ Json = dict[str, Any]
 class AsUser:
     """Implements ``GitHub``. ``owners`` returns the logins to serve; if there are none, the user's own is.
 
-    A token that would lose repositories is refused: ecos would forget their claims and notes. ``journal`` knows the
-    accounts that were checked for that.
+    A token that reaches nothing, or lacks an organization's single sign-on, counts as refused, like an expired one.
     """
 
     def __init__(
@@ -39,10 +38,9 @@ class AsUser:
         github: GitHub,
         owners: Callable[[State], Collection[str]],
         state: Callable[[], State],
-        journal: Journal,
     ) -> None:
         self._github = github
-        self._owners, self._state, self._journal = owners, state, journal
+        self._owners, self._state = owners, state
         self._accepted = False
         self._user: Json = {}
         self._accounts: dict[InstallationId, Json] = {}
@@ -62,21 +60,28 @@ class AsUser:
         if call.path.startswith("/app/"):
             return _MISSING
         if call.path == "/installation/repositories":
-            return await self._repositories(call)
+            return await self._checked_repositories(call)
         if asked := _INSTALLATION_OF.fullmatch(call.path):
             return await self._installation_of(replace(call, path=asked[1]))
         if call.writes and not self._accepted:
             await self._installations()
             if not self._accepted:
                 return NoAnswer("it is not known that the token may be used", sent=False)
-        return await self._github.send(call)
+        outcome = await self._github.send(call)
+        if _asks_for_sso(outcome) and (owner := self._owner_in(call.path)):
+            return self._lacks_sso(owner)
+        return outcome
+
+    def _owner_in(self, path: str) -> str | None:
+        """The served owner whose repository a call with this ``path`` is about, if any."""
+        logins = (account.login for account in self._state().installations.values())
+        return next((login for login in logins if path.startswith(f"/repos/{login}/")), None)
 
     async def _installations(self) -> Outcome:
         """An owner that GitHub does not know has none."""
         outcome = await self._github.send(Call(None, "GET", "/user"))
         if (user := _object(outcome)) is None:
             return outcome
-        scopes = outcome.headers.get("x-oauth-scopes") if isinstance(outcome, Answer) else None
         accounts, own = [], str(user.get("login")).casefold()
         for login in sorted(self._owners(self._state()) or (own,)):
             if login == own:
@@ -91,40 +96,54 @@ class AsUser:
         if (renamed := token_installation(UserId(user["id"]))) in self._accounts:
             known[renamed] = user
         self._user, self._accounts = user, known
-        try:
-            refusal = await self._refusal(scopes)
-        except Outage as outage:
-            return NoAnswer(str(outage), sent=False)
-        self._accepted = refusal is None
-        if refusal is not None:
-            return NoAnswer(refusal, sent=False)
+        if not self._accepted and (refusal := await self._accept()):
+            return refusal
         return Answer(200, body=[_installation(account) for account in known.values()])
 
-    async def _refusal(self, scopes: str | None) -> str | None:
-        """Why not to use the token, if it is a new account's or lacks the scope for private repositories."""
-        user, state = UserId(self._user["id"]), self._state()
-        new = user not in self._journal.accepted
-        if not new and (scopes is None or "repo" in scopes.replace(",", " ").split()):
+    async def _accept(self) -> NoAnswer | None:
+        """Accept the token, unless it reaches no repository at all while ecos serves some. Returns why not."""
+        try:
+            is_useless = bool(self._served(self._accounts)) and not await self._reaches_any()
+        except Outage as outage:
+            return NoAnswer(str(outage), sent=False)
+        self._accepted = not is_useless
+        if self._accepted:
             return None
-        exclude = state.policy.selection.exclude if state.policy.selection else ()
-        lost = {
-            repo: home.snapshot.name
-            for repo, home in state.repositories.items()
-            if home.installation in self._accounts
-            if new or home.snapshot.visibility is not Visibility.PUBLIC
-            if selects(Selection(exclude=exclude), Candidate(home.snapshot.name))
-        }
-        for installation in sorted(self._accounts) if lost else ():
+        return NoAnswer(
+            f"the token of {self.login} {REFUSED}, since it may not push to {min(self._served(self._accounts))} or "
+            "any other repository: restart with another token, or name those that are gone under `select: exclude`",
+            sent=False,
+        )
+
+    def _served(self, installations: Collection[InstallationId | None]) -> list[RepoName]:
+        """The repositories that ecos has of these owners, unless the policy leaves them out by now."""
+        state = self._state()
+        homes = (home for home in state.repositories.values() if home.installation in installations)
+        names = (home.snapshot.name for home in homes)
+        return [name for name in names if not is_left_out_by_name(state.policy.selection, name)]
+
+    async def _reaches_any(self) -> bool:
+        """Raises Outage."""
+        for installation in sorted(self._accounts):
             call = installation_repositories_call(installation)
-            for reached in await whole(self._repositories, call, read_repositories):
-                lost.pop(reached.id, None)
-        if not lost:
-            self._journal.accept(user)
-            return None
-        more = f" and {len(lost) - 1} more" if len(lost) > 1 else ""
-        return (
-            f"the token of {self.login} {REFUSED}, since it may not push to {min(lost.values())}{more}, and ecos "
-            "would forget their claims and notes: restart with another token, or name them under `select: exclude`"
+            with suppress(NotOffered):
+                if await whole(self._repositories, call, read_repositories):
+                    return True
+        return False
+
+    async def _checked_repositories(self, call: Call) -> Outcome:
+        """The token may have changed since it was accepted, so an empty list is a reason to check it again."""
+        outcome = await self._repositories(call)
+        is_empty = isinstance(outcome, Answer) and outcome.body == {"repositories": []}
+        if is_empty and self._served([call.installation]):
+            return await self._accept() or outcome
+        return outcome
+
+    def _lacks_sso(self, owner: str) -> NoAnswer:
+        return NoAnswer(
+            f"the token of {self.login} {REFUSED}, since {owner} requires single sign-on: "
+            "authorize it in its settings on GitHub, or run `gh auth refresh`",
+            sent=False,
         )
 
     async def _repositories(self, call: Call) -> Outcome:
@@ -139,6 +158,8 @@ class AsUser:
             path = "/user/repos"
             query["affiliation"] = "owner" if owner["id"] == self._user["id"] else "collaborator"
         outcome = await self._github.send(replace(call, path=path, query=(*query.items(),)))
+        if path != "/user/repos" and _asks_for_sso(outcome) and self._served([call.installation]):
+            return self._lacks_sso(owner["login"])
         if not (isinstance(outcome, Answer) and isinstance(outcome.body, list)):
             return outcome
         # by id: the accounts may have been read again meanwhile
@@ -146,7 +167,7 @@ class AsUser:
         return replace(outcome, body={"repositories": served})
 
     async def _installation_of(self, repository: Call) -> Outcome:
-        outcome = await self._github.send(repository)
+        outcome = await self.send(repository)
         if (shown := _object(outcome)) is None:
             return outcome
         owner = self._home(shown)
@@ -168,6 +189,11 @@ def is_read_only(repository: object) -> bool:
             return True
         case _:
             return False
+
+
+def _asks_for_sso(outcome: Outcome) -> bool:
+    """Whether GitHub withholds all or a part of an answer, since the token is not authorized for single sign-on."""
+    return isinstance(outcome, Answer) and "x-github-sso" in outcome.headers
 
 
 def _object(outcome: Outcome) -> Json | None:

@@ -77,6 +77,7 @@ class Access:
         """An agent's roles: in its own repositories its user's, or triage without one. It reads all public ones."""
         (agent, user), state = self.agent(grant), self.state()
         homes = {repo: home for repo in repos if (home := state.repositories.get(repo))}
+        homes = {repo: home for repo, home in homes.items() if not home.is_out_of_reach}
         if grant.only:  # what it reads may end up in a pull request there
             homes = {repo: homes[repo] for repo in homes if may_know(state, repo, grant.only.repo)}
         own = [*repositories_of(agent, state).intersection(homes)]
@@ -138,8 +139,10 @@ class Access:
     async def _sees(self, grant: Grant, repo: RepoId) -> bool:
         state = self.state()
         known = state.repositories.get(repo)
-        if known is None or grant.everything:
-            return known is not None
+        if known is None or known.is_out_of_reach:
+            return False
+        if grant.everything:
+            return True
         if grant.repository is not None:
             return may_know(state, repo, grant.repository)
         if known.snapshot.visibility is Visibility.PUBLIC:
@@ -148,7 +151,7 @@ class Access:
 
     async def _ask(self, user: Actor, repo: RepoId, last: Permission | None) -> _Role:
         known, now = self.state().repositories.get(repo), self._now()
-        if known is None or known.installation is None:
+        if known is None or known.installation is None or known.is_out_of_reach:
             return _Role(Permission.NONE, now)
         call = reader.permission_call(known.installation, known.snapshot.name, user.login)
         try:

@@ -65,6 +65,14 @@ class RepositoryRemoved(Fact):
     returns: bool = False
 
 
+@kind("reach-changed")
+class ReachChanged(Fact):
+    """The user's token does not reach ``repo`` any more, or has ``reached`` it again."""
+
+    repo: RepoId
+    reached: bool
+
+
 @kind("imported")
 class Imported(Fact):
     """The import of ``repo`` that entry ``since`` began is complete."""

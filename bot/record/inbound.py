@@ -188,6 +188,8 @@ class InstallationChanged:
     removed: tuple[RepoId, ...] = ()
     suspended: bool = False
     at: Instant = Instant(0)
+    out_of_reach: tuple[RepoId, ...] = ()
+    """The repositories that a user's token has ceased to reach. One that returns is among the ``added``."""
 
 
 @kind("check-asked")

@@ -129,6 +129,12 @@ def selects(selection: Selection | None, repository: Candidate) -> bool:
     return bool(matching) or tagged or not (selection.names or selection.topics)
 
 
+def is_left_out_by_name(selection: Selection | None, name: RepoName) -> bool:
+    """Whether ``selection`` rejects a repository of this name, whatever else GitHub would say of it."""
+    topics = selection.topics if selection else ()
+    return not selects(selection, Candidate(name, topics=topics))
+
+
 def _matches(pattern: str, name: RepoName) -> bool:
     """A pattern without an owner is for every owner."""
     return fnmatchcase((str(name) if "/" in pattern else name.name).casefold(), pattern)

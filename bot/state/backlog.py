@@ -11,6 +11,7 @@ from bot.frozen import dataclass
 from bot.record.action import Action, Desired
 from bot.state.feature_tables.silence import silent_until
 from bot.state.model import State
+from bot.state.reach import awaits_return, is_set_aside
 from bot.vocabulary import Index, InstallationId, Instant, RepoId
 
 
@@ -46,6 +47,7 @@ def backlog(
     state: State, recorded_at: Callable[[Index], Instant], but: Collection[str] = ()
 ) -> tuple[Backlog, ...]:
     """``recorded_at`` returns the time of a log entry. ``but``: the work to leave out.
+    What waits for a repository that is out of reach is left out too.
 
     A newer update replaces a failing one, so the time of the first failure is tracked separately.
     """
@@ -54,13 +56,19 @@ def backlog(
     )
     failing: dict[tuple[WaitKind, InstallationId | None], Instant] = {}
     for cause, one in state.waiting.items():
+        if one.parked is None and awaits_return(one, state):
+            continue
         what = WaitKind.EVENTS if one.parked is None else WaitKind.PARKED
         groups[what, _home(state, one.repo)].append((one.received, cause))
     for repo, since in state.imports.items():
-        if import_work(repo) not in but:
+        if import_work(repo) not in but and not state.is_out_of_reach(repo):
             groups[WaitKind.IMPORTS, _home(state, repo)].append((since, import_work(repo)))
     for action, pending in state.outbox.items():
-        if pending.settle_at is not None or _muted(pending.action, state):
+        if (
+            pending.settle_at is not None
+            or _muted(pending.action, state)
+            or is_set_aside(pending, state)
+        ):
             continue  # done, and only checked once more; or held back
         key = WaitKind.UPDATES, _home(state, pending.action.item.repo)
         groups[key].append((pending.place[0], action))

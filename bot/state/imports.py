@@ -94,7 +94,7 @@ def with_unknown_rights(state: State) -> set[RepoId]:
 def first_imports(state: State) -> Iterator[RepoId]:
     """The repositories that are being read for the first time."""
     for repo in state.imports:
-        if repo not in state.changed and not state.suspended(state.repositories[repo].installation):
+        if repo not in state.changed and not state.is_cut_off(state.repositories[repo]):
             yield repo
 
 

@@ -75,6 +75,15 @@ NEVER = Index(0)
 
 
 @dataclass(frozen=True, slots=True)
+class Absence:
+    """A time in which a user's token did not reach a repository. Its changes before ``read_until`` were in the log."""
+
+    began: Instant
+    read_until: Instant
+    ended: Instant | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class Repository:
     """``installation``: the installation that ecos writes with; ``None`` where ecos is not installed."""
 
@@ -82,6 +91,12 @@ class Repository:
     installation: InstallationId | None
     readers: tuple[UserId, ...] = ()
     """All who can read a private repository of a personal account, sorted; empty if they are unknown."""
+    absence: Absence | None = None
+    """The present or last time in which it was out of reach."""
+
+    @property
+    def is_out_of_reach(self) -> bool:
+        return self.absence is not None and self.absence.ended is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -240,7 +255,7 @@ class State:
     - ``headed``: the same → when GitHub said so
     - ``origins_of``: item → its texts with a statement, sorted
     - ``links_of``: item → the links that have it at either end, sorted
-    - ``away``: links of repositories that are out of reach
+    - ``away``: links of repositories that were removed, and may return
     - ``mistaken``: at each item, the comments with commands that are mistakes
     - ``restores``: the last edits that were put back
     - ``bodies``: the last edits of a body, by people, then by ecos
@@ -330,6 +345,19 @@ class State:
         """Whether GitHub refuses all requests for this installation, as far as ecos knows."""
         account = self.installations.get(installation) if installation is not None else None
         return account is not None and account.suspended
+
+    def is_out_of_reach(self, repo: RepoId) -> bool:
+        """Whether the user's token does not reach ``repo`` at present; see ``bot.state.reach``."""
+        home = self.repositories.get(repo)
+        return home is not None and home.is_out_of_reach
+
+    def is_cut_off(self, home: Repository) -> bool:
+        """Whether GitHub refuses all requests about ``home``: it is out of reach, or its installation is suspended."""
+        return home.is_out_of_reach or self.suspended(home.installation)
+
+    def with_out_of_reach(self) -> "State":
+        """The state in which to look for what is out of reach. Only a viewer's part of a state returns another."""
+        return self
 
     def let_in(self, installation: InstallationId | None) -> Instant:
         """Since when the installation is not suspended. Failures before that do not count as an outage."""

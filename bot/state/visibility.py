@@ -56,7 +56,16 @@ def is_in_group(repository: RepositorySnapshot, group: tuple[RepoName, ...]) -> 
 
 
 def may_know(state: State, repo: RepoId, where: RepoId) -> bool:
-    """Whether the readers of ``where`` may know of ``repo``; never if ecos does not know one of the two."""
+    """Whether the readers of ``where`` may know of ``repo`` at present.
+
+    A thread that is out of reach itself hides nothing more: ecos must find it as it was when it returns.
+    """
+    is_hidden = state.is_out_of_reach(repo) and not state.is_out_of_reach(where)
+    return not is_hidden and may_know_in_reach(state, repo, where)
+
+
+def may_know_in_reach(state: State, repo: RepoId, where: RepoId) -> bool:
+    """Whether they may know of ``repo`` while the token reaches it; never if ecos does not know one of the two."""
     home, here = state.repositories.get(repo), state.repositories.get(where)
     if home is None or here is None:
         return False

@@ -163,7 +163,8 @@ def may_have(status: Status, items: Iterable[ItemSnapshot], work: Work) -> Itera
         return items
     if status is Status.BLOCKED:
         stating = find_items_with_references(state)
-        return (item for item in items if item.id in state.links_of or item.id in stating)
+        linked = state.with_out_of_reach().links_of
+        return (item for item in items if item.id in linked or item.id in stating)
     # Without links and rows in these tables, an issue in a usual repository is ready or done.
     special = {*state.links_of, *work.masters}.union(*(table.of(state) for table in TABLES))
     homes = state.repositories.items()

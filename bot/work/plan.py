@@ -183,7 +183,9 @@ def is_work_done(plan: IssueId, work: Work) -> bool:
     """Whether ``plan`` is still open, although it has work, all of that is done, and nothing blocks it."""
     found = progress(plan, work)
     finished = work.is_open(plan) and 0 < found.total == found.done
-    return finished and not (work.is_blocked(plan) or work.open_work(plan) or scope(plan, work))
+    if not finished or work.is_blocked(plan) or work.open_work(plan) or scope(plan, work):
+        return False
+    return not work.has_lost_work(plan)
 
 
 def list_loose_ends(plan: IssueId, work: Work) -> list[PlanEntry]:

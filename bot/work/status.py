@@ -1,6 +1,6 @@
 """The status of an item, and the reasons for it."""
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import cache, cached_property
 from operator import attrgetter
 
@@ -14,7 +14,8 @@ from bot.state.feature_tables.claims import Stage, marked, taken
 from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.plans import DIGESTS
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.reach import find_out_of_reach
+from bot.state.visibility import may_know, may_know_in_reach
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work import no_work
@@ -43,12 +44,20 @@ def is_workable(item: IssueId, state: State) -> bool:
 
 
 class Work(DependencyGraph):
-    """The model of work for one viewer, state and day. ``now`` defaults to the time of the newest entry."""
+    """The model of work for one viewer, state and day. ``now`` defaults to the time of the newest entry.
+
+    What waits for a repository that is out of reach goes on waiting, if the viewer ``would_see`` that otherwise.
+    """
 
     def __init__(
-        self, state: State, sees: Callable[[RepoId], bool], now: Instant | None = None
+        self,
+        state: State,
+        sees: Callable[[RepoId], bool],
+        now: Instant | None = None,
+        would_see: Callable[[RepoId], bool] = lambda _: True,
     ) -> None:
         super().__init__(state, sees)
+        self._now, self._would_see = now, would_see
         self.today = (now or state.recorded_at) // DAY
         self._standings: dict[IssueId, Standing] = {}
         self._holds: dict[RepoId, Mapping[str, str]] = {}
@@ -58,6 +67,64 @@ class Work(DependencyGraph):
         """Also those that the viewer does not see. It reads all items."""
         is_open = ItemState.OPEN
         return [one for one in self.state.items.values() if one.state is is_open]
+
+    @cached_property
+    def _lost(self) -> frozenset[RepoId]:
+        """The repositories that the viewer does not see only because they are out of reach."""
+        lost = find_out_of_reach(self.state.with_out_of_reach())
+        return frozenset(repo for repo in lost if self._would_see(repo) and not self.sees(repo))
+
+    @cached_property
+    def _in_reach(self) -> "Work":
+        """The model as it would be with the lost repositories, by what was last known of them."""
+        sees, lost = self.sees, self._lost
+        wider = self.state.with_out_of_reach()
+        return Work(wider, lambda repo: repo in lost or sees(repo), self._now, self._would_see)
+
+    @property
+    def consulted(self) -> Collection[IssueId]:
+        own = super().consulted
+        return {*own, *self._in_reach.consulted} if self._lost else own
+
+    def unresolved(self, item: IssueId) -> list[BlockerReference]:
+        """A reference into a lost repository is not among them: it blocks only if it did before."""
+        references = super().unresolved(item)
+        if not self._lost:
+            return references
+        anyway = {reference.words for reference in self._in_reach.unresolved(item)}
+        return [reference for reference in references if reference.words in anyway]
+
+    def is_blocked(self, item: IssueId) -> bool:
+        return super().is_blocked(item) or bool(self.lost_blockers(item))
+
+    def lost_blockers(self, item: IssueId) -> list[Dependency]:
+        """The blockers of ``item`` that do not show while a repository is out of reach. Never name them."""
+        if not self._lost:
+            return []
+        shown = {blocker.item for blocker in self.blockers(item)}
+        return [blocker for blocker in self._in_reach.blockers(item) if blocker.item not in shown]
+
+    def has_lost_work(self, item: IssueId) -> bool:
+        """Whether ``item`` has open work that does not show while a repository is out of reach."""
+        return bool(self._lost) and self._in_reach.open_work(item) != self.open_work(item)
+
+    def has_lost_to_merge(self, pull: IssueId) -> bool:
+        """Whether ``pull`` has an unmet dependency that does not show while a repository is out of reach."""
+        if not self._lost:
+            return False
+        shown = {needed.item for needed, _ in self.to_merge(pull)}
+        hidden = (needed for needed, _ in self._in_reach.to_merge(pull) if needed.item not in shown)
+        return any(not self._in_reach.is_met(pull, needed) for needed in hidden)
+
+    def _waits_for_lost(self, item: IssueId, shown: list[Reason]) -> bool:
+        """Whether a lost blocker holds ``item``, or it only seems ready or finished without a lost part or the like."""
+        if not self._lost:
+            return False
+        seems_free = all(reason.why is Why.PARTS_DONE for reason in shown)
+        held = (
+            reason.why is not Why.PARTS_DONE for reason in self._in_reach.standing(item).reasons
+        )
+        return bool(self.lost_blockers(item)) or (seems_free and any(held))
 
     def status(self, item: IssueId) -> Status:
         return self.standing(item).status
@@ -78,10 +145,15 @@ class Work(DependencyGraph):
         elif not self.is_open(item):
             yield Reason(Why.SIDE_BRANCH)
         else:
-            yield from self._on_hold(item)
-            yield from self._blocked(item) if self.is_linked(item) else ()
-            yield from explain_references(item, self.unresolved(item))
-            yield from self._under_way(item)
+            shown = [
+                *self._on_hold(item),
+                *(self._blocked(item) if self.is_linked(item) else ()),
+                *explain_references(item, self.unresolved(item)),
+                *self._under_way(item),
+            ]
+            yield from shown
+            if self._waits_for_lost(item, shown):
+                yield Reason(Why.UNRESOLVED)
 
     def _on_hold(self, item: IssueId) -> Iterator[Reason]:
         if question := open_question(item, self.state):
@@ -291,11 +363,15 @@ class Work(DependencyGraph):
     def obstacles(self, item: IssueId) -> tuple[Reason, ...]:
         """The reasons why ``item`` must not be closed as done."""
         stopping = (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.UNRESOLVED, Why.OPEN_PARTS)
-        return tuple(one for one in self.standing(item).reasons if one.why in stopping)
+        shown = tuple(one for one in self.standing(item).reasons if one.why in stopping)
+        if not shown and self.has_lost_work(item):
+            return (Reason(Why.UNRESOLVED),)
+        return shown
 
 
 def for_readers(state: State, where: RepoId | None, now: Instant | None = None) -> Work:
-    """The model for the readers of the repository ``where``; ``None`` is the terminal, which sees everything."""
+    """The model for the readers of the repository ``where``; ``None`` has everything, even what is out of reach."""
     if where is None:
         return Work(state, state.repositories.__contains__, now)
-    return Work(state, cache(lambda repo: may_know(state, repo, where)), now)
+    sees = cache(lambda repo: may_know(state, repo, where))
+    return Work(state, sees, now, lambda repo: may_know_in_reach(state, repo, where))

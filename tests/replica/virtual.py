@@ -48,6 +48,7 @@ from bot.record.policy import Policy
 from bot.record.text import Text
 from bot.replica import ONCE_KINDS, App, Replica
 from bot.state.model import State
+from bot.state.reach import awaits_return, is_set_aside
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.webhooks.endpoint import WebhookSettings
 from tests.lab.sandbox.client import app_jwt
@@ -189,8 +190,13 @@ class VirtualReplica:
 
     def owed(self) -> object:
         """What is neither decided, parked nor done, nor imported."""
-        undecided = [cause for cause, one in self.state.waiting.items() if one.parked is None]
-        owed = [undecided, list(self.state.outbox.values()), list(self.state.imports)]
+        undecided = [
+            cause
+            for cause, waiting in self.state.waiting.items()
+            if waiting.parked is None and not awaits_return(waiting, self.state)
+        ]
+        writes = [due for due in self.state.outbox.values() if not is_set_aside(due, self.state)]
+        owed = [undecided, writes, list(self.state.imports)]
         return owed if any(owed) else []
 
     def salt(self) -> bytes:
@@ -254,7 +260,7 @@ class Life:
         attribution = Attribution(Authorship(journal, lambda: self.replica.state))
         if journal and harness.course.token:
             sealing = Sealing(self, attribution, journal, self._clock)
-            github = AsUser(sealing, owners, lambda: self.replica.state, journal)
+            github = AsUser(sealing, owners, lambda: self.replica.state)
         return Attributed(github, attribution), attribution
 
     @property

@@ -34,9 +34,7 @@ from bot.vocabulary import CommentId, Index, IssueId, Relation
 
 EDITED = "a person edited it"
 FILED = "it is somebody's work"
-UNREACHABLE = (
-    "ecos may not write there: the repository is archived, or the App is removed or suspended"
-)
+UNREACHABLE = "ecos may not write there: the repository is archived or out of reach, or the App is removed or suspended"
 _KINDS = {codec.kind_of(one) for one in (Decided, Done, Failed)}
 
 
@@ -159,6 +157,6 @@ def _placed(thing: Thing, state: State) -> Thing | None:
     for home in homes:
         if home is None or home.installation is None:
             return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
-        if home.snapshot.archived or state.suspended(home.installation):
+        if home.snapshot.archived or state.is_cut_off(home):
             return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
     return replace(thing, item=item) if item in state.items else None

@@ -24,6 +24,7 @@ from bot.record import codec
 from bot.record.leaving import DeleteReplies, ThreadLeft
 from bot.state.feature_tables.adoption import has_left
 from bot.state.model import State
+from bot.state.reach import awaits_return, is_set_aside
 from bot.vocabulary import IssueId
 
 SHOWN = 5
@@ -76,7 +77,8 @@ class Ledger:
     @property
     def stopped(self) -> bool:
         homes = self.state.repositories.items()
-        return all(has_left(repo, self.state) for repo, home in homes if home.installation)
+        served = (repo for repo, home in homes if home.installation and not home.is_out_of_reach)
+        return all(has_left(repo, self.state) for repo in served)
 
     @property
     def pending(self) -> int:
@@ -85,8 +87,10 @@ class Ledger:
         writes = (
             one.settle_at is None or isinstance(one.action, DeleteReplies)
             for one in state.outbox.values()
+            if not is_set_aside(one, state)
         )
-        return sum(writes) + sum(one.parked is None for one in state.waiting.values())
+        causes = (cause for cause in state.waiting.values() if not awaits_return(cause, state))
+        return sum(writes) + sum(cause.parked is None for cause in causes)
 
     def name(self, item: IssueId) -> str:
         home = self.state.repositories.get(item.repo)

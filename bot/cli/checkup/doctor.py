@@ -18,6 +18,7 @@ from bot.cli.checkup.leftovers import check_leftovers
 from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_privacy, policy
 from bot.cli.checkup.profiles import check_profiles
+from bot.cli.checkup.reach import check_reach
 from bot.cli.checkup.registration import Ask, Registered, registered
 from bot.cli.checkup.runtime import before_start, messaging, runtime
 from bot.cli.client.ledger import is_scanned, opened_ledger, pbft_member
@@ -132,6 +133,7 @@ def _findings(
             yield from machine.ledger(history, state)
             yield from _service(state, report, app)
             yield from _report(state, history, report, running=running)
+            yield from check_reach(state)
             yield from check_privacy(state, history, file)
             yield from check_leftovers(state)
     except (Misconfigured, Outage) as error:

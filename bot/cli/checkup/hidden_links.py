@@ -9,7 +9,7 @@ from bot.record.policy import Policy
 from bot.record.text import Words
 from bot.state.fold.away import entrust
 from bot.state.model import Repository, State
-from bot.state.visibility import is_in_group, may_know
+from bot.state.visibility import is_in_group, may_know_in_reach
 from bot.vocabulary import ItemState, Relation, RepoId, UserId, Visibility
 
 
@@ -27,7 +27,7 @@ def _describe_hidden_links(state: State, words: Words) -> Iterator[str]:
     people = {item.author.id for item in state.items.values()}
     pairs: defaultdict[str, set[str]] = defaultdict(set)
     for named, where in set(_find_references(state, words)):
-        if named in state.repositories and not may_know(state, named, where):
+        if named in state.repositories and not may_know_in_reach(state, named, where):
             homes = [state.repositories[named], state.repositories[where]]
             pairs[_choose_remedy(homes, state.policy, people)].add(_join_names(homes, " and "))
     for remedy, names in sorted(pairs.items()):

@@ -30,7 +30,7 @@ LINES = 100
 
 
 def reads_all(viewer: Viewer, parts: Parts) -> bool:
-    return viewer.sees.issuperset(parts.state.repositories)
+    return all(map(parts.state.is_out_of_reach, set(parts.state.repositories) - viewer.sees))
 
 
 def may_open(cause: str, viewer: Viewer, parts: Parts) -> bool:

@@ -158,11 +158,14 @@ def _guessed(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
 
 
 def _has_lost(item: IssueId, audience: Audience) -> bool:
-    """Whether ``item`` depends on an upstream item that is no longer public and that its own texts do not name.
+    """Whether ``item`` depends on an upstream item that is no longer public and that its own texts do not name, or
+    on one that is out of reach.
 
     This reveals nothing: GitHub answers alike for another owner's private and deleted repositories.
     """
     state = audience.state
+    if audience.work.has_lost_to_merge(item):
+        return True
     lost = {
         repo
         for repo, one in state.repositories.items()

@@ -91,9 +91,8 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     if known is None or not known.is_open_pull or item.repo in audience.state.imports:
         return None
     work = audience.work
-    if own is None and not (
-        any(work.to_merge(item)) or work.unresolved_to_merge(item) or closings(item, work)
-    ):
+    waits = any(work.to_merge(item)) or work.has_lost_to_merge(item)
+    if own is None and not (waits or work.unresolved_to_merge(item) or closings(item, work)):
         return None
     run = wanted(Refresh(item, CHECK), audience)
     return None if run is None or (own and own.text == run.digest()) else SweepDue((item,))

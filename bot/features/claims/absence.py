@@ -1,4 +1,5 @@
 """Extends claims by the time in which ecos was away: stopped, asleep or offline. Only when it polls, as on a laptop.
+The same goes for the time in which their repository was out of reach.
 
 An agent could not renew then. A person could, on GitHub, so only the time after their warning is made up for.
 """
@@ -31,6 +32,9 @@ def extension(interrupted: ClaimInterrupted, state: State) -> tuple[ClaimExtende
 def missed(item: IssueId, state: State, absences: Iterable[Period]) -> tuple[Period, ...]:
     """Those of ecos's ``absences`` by which the claim of ``item`` is still to be extended."""
     claim = CLAIMS.of(state)[item]
+    home = state.repositories.get(item.repo)
+    if home is not None and home.absence is not None and home.absence.ended is not None:
+        absences = (*absences, (home.absence.began, home.absence.ended))
     periods = tuple(period for period in absences if period[1] > _counted(claim))
     if not periods or claim.until is None:
         return ()

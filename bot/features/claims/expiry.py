@@ -160,6 +160,8 @@ class ClaimWatcher(FeatureWorker):
         """With polling, a claim's time stands still until the holder's signs of life were read."""
         context, state = self._context, self._context.state
         due, claim = ClaimDue(item, now >= context.since + GRACE), CLAIMS.of(state)[item]
+        if state.is_out_of_reach(item.repo):
+            return None
         if context.contact.polls:
             if periods := missed(item, state, context.absences):
                 return ClaimInterrupted(item, periods)

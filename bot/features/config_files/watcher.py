@@ -8,6 +8,7 @@ from bot.frozen import dataclass
 from bot.github.contents import contents_call, read_contents
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -82,6 +83,9 @@ class FileWatcher(FeatureWorker):
     async def _read_all(self) -> tuple[list[Found], Outage | None]:
         """Read the due files. Returns those that changed, and the outage that ended the reading, if any."""
         found: list[Found] = []
+        for place in [*self._looks]:
+            if self._context.state.is_out_of_reach(place.repo):
+                del self._looks[place]  # it is due when the repository returns
         for place, home in sorted(self._places(), key=lambda due: self._failed.get(due[0], 0)):
             known = self._context.state.files.get(place)
             # noted before the call: a push while GitHub answers takes it away again
@@ -119,7 +123,11 @@ class FileWatcher(FeatureWorker):
         data = read_contents(
             await self._context.send(call, background=place.kind is not FileKind.OWNER)
         )
-        return None if data is None else config_file(data, place.kind, home.name, known)
+        if data is not None:
+            return config_file(data, place.kind, home.name, known)
+        if known and await may_be_out_of_reach(self._context.send, home.installation, home.name):
+            return known
+        return None
 
     def _places(self) -> Iterator[tuple[FilePlace, _Home]]:
         """The files that are due, those of owners first, since they say how texts everywhere are read."""
@@ -127,7 +135,7 @@ class FileWatcher(FeatureWorker):
         for kind in (FileKind.OWNER, FileKind.REPOSITORY):
             for repo, known in sorted(state.repositories.items()):
                 name, place = known.snapshot.name, FilePlace(repo, kind)
-                if known.installation is None or state.suspended(known.installation):
+                if known.installation is None or state.is_cut_off(known):
                     continue
                 if kind is FileKind.OWNER and name.name.casefold() != OWNERS_HOME:
                     continue

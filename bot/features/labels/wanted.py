@@ -20,7 +20,7 @@ from bot.state.fold.receipts import Receipt
 from bot.state.model import State
 from bot.state.pending import Pending
 from bot.state.repo_settings import label_of, settings_for
-from bot.state.visibility import may_know
+from bot.state.visibility import may_know_in_reach
 from bot.text.skills import label_digest
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId, Relation
@@ -48,8 +48,9 @@ def shown(action: Refresh, audience: Audience) -> str:
 
 def _labelled(item: IssueId, audience: Audience) -> bool:
     """Whether ``item`` has a blocker, other than those for which a person undid the label."""
-    blockers, links = audience.work.blockers(item), audience.state.links
-    return any(links[one.link].labelled for one in blockers) or bool(audience.work.unresolved(item))
+    work, links = audience.work, audience.state.with_out_of_reach().links
+    blockers = (*work.blockers(item), *work.lost_blockers(item))
+    return any(links[one.link].labelled for one in blockers) or bool(work.unresolved(item))
 
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
@@ -113,7 +114,7 @@ def _may_be_blocked(item: IssueId, state: State) -> bool:
     if any(state.statements[origin].blockers for origin in state.origins_of.get(item, ())):
         return True
     others = (other_end(link, item) for link in state.links_at(item))
-    return any(may_know(state, one.repo, item.repo) for one in others)
+    return any(may_know_in_reach(state, one.repo, item.repo) for one in others)
 
 
 def _dependants(changed: Changes) -> Iterator[IssueId]:

@@ -205,7 +205,8 @@ def _homes(link: Link, state: State) -> tuple[Repository, Repository] | None:
     homes = tuple(
         home
         for home in found
-        if home is not None and home.installation is not None and not home.snapshot.archived
+        if home is not None and home.installation is not None
+        if not home.snapshot.archived and not home.is_out_of_reach
     )
     return (homes[0], homes[1]) if len(homes) == 2 else None
 

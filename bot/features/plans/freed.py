@@ -72,6 +72,8 @@ def _awaited(item: IssueId, work: Work) -> tuple[IssueId, ...]:
     references = work.unresolved_to_merge(item) if is_pull else work.unresolved(item)
     if not all(is_text_waived(item, reference.origin, work.state) for reference in references):
         awaited.add(item)
+    if work.has_lost_to_merge(item) if is_pull else work.lost_blockers(item):
+        awaited.add(item)
     return tuple(sorted(awaited))
 
 

@@ -172,14 +172,19 @@ class Poller(FeatureWorker):
         return not (self._pace.beside_webhooks or self._context.freshness.is_read(repo))
 
     def _in_state(self) -> dict[RepoId, InstallationId]:
-        """The repositories that the state serves."""
-        homes = self._context.state.repositories.items()
-        return {repo: home.installation for repo, home in homes if home.installation}
+        """The repositories that the state serves, and that are not out of reach."""
+        return {
+            repo: home.installation
+            for repo, home in self._context.state.repositories.items()
+            if home.installation and not home.is_out_of_reach
+        }
 
     def _is_known(self, listed: PushedRepository) -> bool:
         """Whether the state serves it as it is ``listed``."""
         home = self._context.state.repositories.get(RepoId(listed.id))
-        return bool(home and home.installation and is_same(home.snapshot, listed.snapshot()))
+        if home is None or home.installation is None or home.is_out_of_reach:
+            return False
+        return is_same(home.snapshot, listed.snapshot())
 
     def _lose(self, outage: Outage) -> None:
         self._context.contact.lose(str(outage), self._context.now)
@@ -204,14 +209,19 @@ class Poller(FeatureWorker):
         """One that is not listed keeps how far it was read, until the survey has removed it."""
         context, in_state = self._context, self._in_state()
         for repo in sorted(self._served.keys() - listed.keys()):
+            context.freshness.note_unlisted(repo)
             if repo in in_state:
                 self._served[repo].listed = None
                 context.contact.failing[repo] = "GitHub does not list it"
             else:
                 self._served.pop(repo).wake.set()
+                context.contact.failing.pop(repo, None)
         for repo, shown in listed.items():
             if (served := self._served.get(repo)) is None:
                 since = self._since if first else Instant(context.now - self._pace.overlap)
+                home = context.state.repositories.get(repo)
+                if home is not None and home.absence is not None:
+                    since = min(since, Instant(home.absence.read_until - self._pace.overlap))
                 served = self._add(repo, since)
                 served.listed = shown
             before, served.listed = served.listed, shown

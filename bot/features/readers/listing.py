@@ -6,6 +6,7 @@ from bot.errors import Outage
 from bot.github import reader
 from bot.github.objects import NOBODY
 from bot.github.port import Answer, Call, NoToken
+from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
 from bot.orchestrator.sync.import_piece import source_at
 from bot.orchestrator.sync.survey import Send
 from bot.record.inbound import RepositoryChange, RepositoryChanged
@@ -20,6 +21,9 @@ async def fetch_change(home: Repository, send: Send) -> RepositoryChanged | None
     try:
         collaborators = await _fetch_collaborators(home, send)
     except reader.NotOffered:
+        assert home.installation is not None, "only served repositories are asked"
+        if home.readers and await may_be_out_of_reach(send, home.installation, home.snapshot.name):
+            raise  # the survey decides
         collaborators = set()
     # Only a personal account is in its own list. That of an organization may lack members.
     readers = tuple(sorted(collaborators)) if home.snapshot.owner in collaborators else ()

@@ -144,5 +144,5 @@ def _wait(item: IssueId, audience: Audience) -> Wait:
     times = [max(links[one.link].since, audience.since(one.item)) for one in blockers]
     unresolved = audience.work.unresolved(item)
     times += (get_writing_time(reference.origin, audience.state) for reference in unresolved)
-    since = min(times)
+    since = min(times, default=Instant(0))  # none, if it waits for what is out of reach
     return Wait(item, tuple(one.item for one in blockers), max(since, audience.since(item)))

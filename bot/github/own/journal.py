@@ -14,7 +14,6 @@ SCHEMA = """
 PRAGMA synchronous = FULL;
 CREATE TABLE IF NOT EXISTS secret (key BLOB NOT NULL);
 CREATE TABLE IF NOT EXISTS users (id INTEGER PRIMARY KEY, since INTEGER NOT NULL);
-CREATE TABLE IF NOT EXISTS accepted (id INTEGER PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS texts (
   name TEXT, seal TEXT, created INTEGER NOT NULL, repo TEXT NOT NULL, PRIMARY KEY (name, seal)
 );
@@ -39,8 +38,7 @@ class Posted:
 class Journal:
     """``run`` executes SQL with values. ``fresh_key`` is kept if there is no key yet. All methods raise Outage.
 
-    ``users``: the accounts that ecos has written as, and since when this journal knows all of that. ``accepted``:
-    those whose token reached all served repositories.
+    ``users``: the accounts that ecos has written as, and since when this journal knows all of that.
     """
 
     def __init__(self, run: Callable[..., list[Any]], fresh_key: bytes) -> None:
@@ -49,12 +47,6 @@ class Journal:
             run("INSERT INTO secret VALUES (?)", fresh_key)
         self.key: bytes = run("SELECT key FROM secret")[0][0]
         self.users: dict[UserId, Instant] = dict(run("SELECT id, since FROM users"))
-        self.accepted: set[UserId] = {user for (user,) in run("SELECT id FROM accepted")}
-
-    def accept(self, user: UserId) -> None:
-        if user not in self.accepted:
-            self._run("INSERT INTO accepted VALUES (?)", user)
-            self.accepted.add(user)
 
     def add_user(self, user: UserId, now: Instant) -> None:
         if user not in self.users:

@@ -110,6 +110,8 @@ class Reader:
             return None
         if self.repositories and self.repositories.isdisjoint(ends):
             return None
+        if any(map(self.feed.state().is_out_of_reach, change.needs)):
+            return None
         if self.grant.everything:
             return record.event(None, self.feed.state())
         visible = await self.access.visible(self.grant, record.repositories())

@@ -2,6 +2,7 @@
 
 Only the first action of each target may run. Once due, it queues with the actions of the same kind and installation.
 Only a few of these run at once, the pacer holds them back together, and none runs while the installation is suspended.
+One that touches a repository which is out of reach is set aside.
 No operation scans the outbox, except for a mute and its end. This module must not render any text.
 """
 
@@ -59,11 +60,12 @@ class ActionQueue:
         self._later: list[tuple[Instant, ActionId]] = []
         self._likes: dict[Place, _Like] = {}
         self._in_hand: dict[ActionId, _Like] = {}
+        self._aside: set[ActionId] = set()
         self._now = Instant(0)
 
     def fill(self) -> None:
         """Rebuild the queue from the outbox, with nothing running."""
-        for table in (self._targets, self._target_of, self._likes, self._in_hand):
+        for table in (self._targets, self._target_of, self._likes, self._in_hand, self._aside):
             table.clear()
         self._later.clear()
         self._now = Instant(0)
@@ -129,6 +131,17 @@ class ActionQueue:
         """Queue ``action`` again, since it was taken before it was due."""
         self.drop(action)
         heappush(self._later, (until, action))
+
+    def set_aside(self, action: ActionId) -> None:
+        """Keep ``action``, and so all others of its target, from running until :meth:`take_up`."""
+        self.drop(action)
+        self._aside.add(action)
+
+    def take_up(self) -> None:
+        """Queue again all that was set aside."""
+        for action in filter(self._is_first, sorted(self._aside)):
+            self._offer(action)
+        self._aside.clear()
 
     def reconsider(self, item: IssueId) -> None:
         """Queue the actions in the thread of ``item`` again, since its mute changed.

@@ -27,7 +27,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import wordings
 from bot.orchestrator.sync.import_worker import ImportWorker
 from bot.record.action import Action, ActionId, Kind, Reply, action_id, kind_of
-from bot.record.fact import SilenceChanged
+from bot.record.fact import ReachChanged, RepositoryObserved, RepositoryRemoved, SilenceChanged
 from bot.record.inbound import SweepDue
 from bot.record.message import Message
 from bot.record.payload import Decided, Done, Failed, Received, Refused
@@ -35,6 +35,7 @@ from bot.record.payload import Settled as SettledEntry
 from bot.state.fold import evolve, refusals
 from bot.state.model import State
 from bot.state.pending import Pending
+from bot.state.reach import is_set_aside
 from bot.state.visibility import hidden_in
 from bot.vocabulary import Instant, RepoId, Term, UserId
 
@@ -66,7 +67,7 @@ class ActionWorker:
         contact = self._context.contact
         while True:
             wake = None
-            if (me := self._me()) is not None and not contact.offline:
+            if (me := self._me()) is not None and not contact.offline and self._knows_reach():
                 while (action := self._agenda.take(self._context.now)) is not None:
                     self._context.scheduler.start(self._act(action, me))
                     # if the pacer holds this one back, no text is rendered for the next of its kind
@@ -88,12 +89,18 @@ class ActionWorker:
         for fact in decided.facts:
             if isinstance(fact, SilenceChanged):
                 self._agenda.reconsider(fact.item)
+            elif isinstance(fact, (ReachChanged, RepositoryObserved, RepositoryRemoved)):
+                self._agenda.take_up()
         self.look()
 
     def settled(self, action: ActionId) -> None:
         """Called when the result of ``action`` is in the log."""
         self._agenda.settled(action)
         self.look()
+
+    def _knows_reach(self) -> bool:
+        """A user's token may be a new one at each start, so the survey must first say what it reaches."""
+        return self._context.surveyed or not self._context.as_user
 
     def _me(self) -> UserId | None:
         app = self._around.app or self._context.state.app
@@ -108,6 +115,9 @@ class ActionWorker:
         pending = state.outbox.get(action)
         if pending is None:  # a newer refresh replaced it since it was taken
             self._agenda.drop(action)
+            return
+        if is_set_aside(pending, state):
+            self._agenda.set_aside(action)
             return
         try:
             await self._check_readers(pending)
@@ -222,7 +232,7 @@ class ActionWorker:
     ) -> None:
         """Log how the action ended. It counts as running until that is committed."""
         context = self._context
-        if _may_have_moved(end, pending):
+        if _may_have_moved(end, pending, context):
             self._lost()
             again = Instant(context.now + context.limits.renamed)
             end = Postponed("404: its repository may have moved", again, end.uncertain)
@@ -254,10 +264,14 @@ def _was_restored(task: Task) -> bool:
     return task.tries.unlogged is not None and not task.tries.count
 
 
-def _may_have_moved(end: End, pending: Pending) -> TypeGuard[GivenUp]:
-    """Whether a reply got a 404 at its first attempt."""
-    first = isinstance(pending.action, Reply) and not pending.postponed
-    return isinstance(end, GivenUp) and end.status == 404 and first
+def _may_have_moved(end: End, pending: Pending, context: Context) -> TypeGuard[GivenUp]:
+    """Whether a reply got a 404 at its first attempt, or any write where a user's token may have lost its reach."""
+    if not isinstance(end, GivenUp) or end.status != 404:
+        return False
+    if not context.as_user:
+        return isinstance(pending.action, Reply) and not pending.postponed
+    is_failing = pending.action.item.repo in context.contact.failing
+    return not pending.postponed or is_failing or is_set_aside(pending, context.state)
 
 
 def _broke(error: Exception) -> str:

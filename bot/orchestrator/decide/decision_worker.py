@@ -63,6 +63,8 @@ TOO_LARGE = "its decision is too large for one entry"
 GATHERING, DECIDING = "gathering", "deciding"
 QUICK_DISPUTES, DISPUTE_PAUSE = 6, Duration(4)
 """Number and base pause of the quick retries of a disputed cause. The pause doubles, and no warning is logged."""
+OUT_OF_REACH_PAUSE = Duration(60_000)
+"""How often a cause looks whether its repository is back. Until then GitHub would deny all rights there."""
 OUTAGE = "outage: "
 """The prefix of the reason for a cause that was parked because GitHub did not answer."""
 
@@ -197,6 +199,9 @@ class DecisionWorker:
     async def _try(self, work: _Work) -> Duration | None:
         """Gather, decide, agree. Returns how long to wait before the next try, ``None`` once the outcome is logged."""
         context, cause = self._context, work.cause
+        source = source_of(work.inbound)
+        if source and source.repository and context.state.is_out_of_reach(source.repository.id):
+            return OUT_OF_REACH_PAUSE
         try:
             gathered = await gather(work.inbound, self._around, work, work.targets)
         except Outage as outage:

@@ -11,6 +11,7 @@ from bot.orchestrator.inputs.needs import Asking, ask
 from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
 from bot.record.policy import Policy
+from bot.state.imports import is_of_token
 from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, RepoName
 
@@ -45,6 +46,18 @@ async def is_served(
     if (selection := selection_for(policy, installation)) is None:
         return True
     return reader.read_selected(await send(reader.repository_call(installation, name)), selection)
+
+
+async def may_be_out_of_reach(
+    send: Callable[[Call], Awaitable[Outcome]], installation: InstallationId, name: RepoName
+) -> bool:
+    """Ask whether a user's token lacks the whole repository; a 404 for something in it then says nothing.
+
+    Raises Outage.
+    """
+    if not is_of_token(installation):
+        return False
+    return reader.read_repository(await send(reader.repository_call(installation, name))) is None
 
 
 async def visibility(asking: Asking, inbound: Inbound, state: State) -> VisibilitySeen | None:

@@ -166,6 +166,8 @@ def item_meant(
     if found is None or found[1] not in situation.known.items:
         return none
     repository, item = found
+    if situation.known.is_out_of_reach(item.repo):
+        return none
     here = speaker.repository
     if here and not may_name(
         repository.snapshot, here, situation.known.policy, situation.known.repositories

@@ -160,7 +160,9 @@ def repositories_of(inbound: Inbound) -> frozenset[RepoId]:
         case RepositoryChanged(Source(repository=RepositorySnapshot(id=repo))):
             return frozenset((repo,))
         case InstallationChanged(added=added, removed=removed):
-            return frozenset((*(repository.id for repository in added), *removed))
+            return frozenset(
+                (*(repository.id for repository in added), *removed, *inbound.out_of_reach)
+            )
         case _:
             return frozenset()
 

@@ -54,7 +54,7 @@ def text_at(origin: Origin, state: State) -> TextDue | None:
     home = state.repositories[item.id.repo]
     # a later webhook may have stored the same description under another id than the statement has
     text = statement.text if statement else None if origin.comment else item.body
-    if text is None or home.installation is None or state.suspended(home.installation):
+    if text is None or home.installation is None or state.is_cut_off(home):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, item.author)
     return TextDue(source, origin, text, item.author, item.updated_at, home.snapshot)
@@ -115,7 +115,7 @@ def build_text_due(text: TextId, index: Index, state: State, history: Reading) -
     if incoming is None or (incoming.mute and incoming.origin.comment) or written_in is None:
         return None
     home = state.repositories.get(incoming.origin.item.repo)
-    if home is None or home.installation is None or state.suspended(home.installation):
+    if home is None or home.installation is None or state.is_cut_off(home):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, NOBODY)
     return TextDue(source, incoming.origin, text, incoming.by, incoming.at, written_in)

@@ -16,6 +16,7 @@ from bot.record.fact import (
     InstallationRemoved,
     ItemObserved,
     ItemRemoved,
+    ReachChanged,
     RepositoryObserved,
     RepositoryRemoved,
 )
@@ -250,10 +251,20 @@ def _installation(changed: InstallationChanged, situation: Situation) -> Iterato
         yield from _account(changed, situation)
         for repository in () if awaits_survey(changed, situation.known) else changed.added:
             yield from _repository(repository, changed.installation, situation)
+        yield from _reach(changed, situation.known)
     for repo in changed.removed:
         home = situation.known.repositories.get(repo)
         if home is None or home.installation in (None, changed.installation):  # else it moved on
             yield RepositoryRemoved(repo, returns=True)
+
+
+def _reach(changed: InstallationChanged, state: State) -> Iterator[Fact]:
+    """Record which repositories went out of reach, and which returned. Another installation starts afresh."""
+    listed = {repository.id for repository in changed.added}
+    for repo in sorted({*listed, *changed.out_of_reach}):
+        home, reached = state.repositories.get(repo), repo in listed
+        if home and home.installation == changed.installation and home.is_out_of_reach is reached:
+            yield ReachChanged(repo, reached)
 
 
 def _account(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:

@@ -155,6 +155,10 @@ class Freshness:
         self.note_decisions()
         self.announce()
 
+    def note_unlisted(self, repo: RepoId) -> None:
+        """Note that GitHub does not list ``repo``. If it returns, it is stale until it is read again."""
+        self._read.discard(repo)
+
     def note_decisions(self) -> None:
         """Forget the changes that are decided or parked by now."""
         waiting = self._context.state.waiting
@@ -209,8 +213,8 @@ class Freshness:
 
 
 def can_change(repo: RepoId, state: State) -> bool:
-    """Whether ``repo`` is served, and neither suspended nor archived. Only these are read again."""
+    """Whether ``repo`` is served, and neither cut off nor archived. Only these are read again."""
     home = state.repositories.get(repo)
     if home is None or home.installation is None:
         return False
-    return not (state.suspended(home.installation) or home.snapshot.archived)
+    return not (state.is_cut_off(home) or home.snapshot.archived)

@@ -35,6 +35,10 @@ _WITHOUT_TRACE = {"https://github.com": "https://redirect.github.com"}
 
 
 def _may_name(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
+    return not state.is_out_of_reach(repo) and _may_name_in_reach(state, where, repo)
+
+
+def _may_name_in_reach(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
     repository = state.repositories.get(repo)
     if repository is None:
         return False
@@ -66,7 +70,9 @@ class Audience:
         """What is done, blocked and ready for these readers."""
         if not self._work:  # with a bound method, only the garbage collector could free the state
             sees = cache(partial(_may_name, self.state, self.where))
-            self._work.append(Work(self.state, sees, self.now))
+            wider = self.state.with_out_of_reach()
+            would_see = partial(_may_name_in_reach, wider, self.where)
+            self._work.append(Work(self.state, sees, self.now, would_see))
         return self._work[0]
 
     def tasks(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:

@@ -25,6 +25,7 @@ from bot.record.inbound import (
 )
 from bot.state.backlog import import_work
 from bot.state.imports import ITEMS
+from bot.state.reach import awaits_return, find_out_of_reach
 from bot.state.visibility import may_know
 from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 
@@ -121,7 +122,7 @@ class _Work:
         state, repo = self._context.state, self.of.repo
         known = state.repositories.get(repo)
         mine = known is not None and known.installation == self._installation
-        return mine and state.imports.get(repo) == self.of.since
+        return mine and not state.is_out_of_reach(repo) and state.imports.get(repo) == self.of.since
 
 
 class ImportWorker:
@@ -140,10 +141,14 @@ class ImportWorker:
         self._refused: dict[str, Instant] = {}
         self._missing: set[str] = set()
         self._wanted = context.watch(lambda state: state.imports)
+        context.watch(lambda state: state.repositories, self._wanted)
 
     async def run(self) -> None:
         while True:
             self._name_missing()
+            if find_out_of_reach(self.context.state):
+                for cause in sorted(self._undecided):
+                    self.noted(cause)
             for installation in sorted({*map(self._home, self.context.state.imports)}):
                 if installation not in self._homes:
                     self._homes.add(installation)
@@ -181,6 +186,7 @@ class ImportWorker:
             (known.failures > RETRIES, ITEMS in known.lists.read, known.failures, repo, since)
             for repo, since in self.context.state.imports.items()
             if self._home(repo) == installation
+            and not self.context.state.is_out_of_reach(repo)
             and (known := self._progress.get((repo, since), new)).again <= self.context.now
         )
         first = min(todo, default=None)
@@ -265,7 +271,10 @@ class ImportWorker:
     def noted(self, cause: str) -> None:
         """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
         waiting, calm = self.context.state.waiting.get(cause), self.is_calm()
-        if waiting is not None and waiting.parked is None and not cause.startswith(IMPORTED):
+        is_open = (
+            waiting and waiting.parked is None and not awaits_return(waiting, self.context.state)
+        )
+        if is_open and not cause.startswith(IMPORTED):
             self._undecided.add(cause)
         else:
             self._undecided.discard(cause)

@@ -1,7 +1,8 @@
 """Lists the installations and their repositories on GitHub, and finds what the state does not know.
 
 GitHub pages its lists by position, so a concurrent change may shift an element across a page boundary. A repository
-that is missing from a list therefore counts as removed only after GitHub confirms that.
+that is missing from a list therefore counts as removed only after GitHub confirms that. With a user's token it is
+then only out of reach, unless the policy leaves it out: see ``bot.state.reach``.
 """
 
 from collections.abc import Awaitable, Callable, Iterable
@@ -25,10 +26,11 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.policy import Policy
-from bot.state.imports import is_made_up, is_scan, outgrown
+from bot.record.policy import Policy, Selection, is_left_out_by_name
+from bot.state.imports import is_made_up, is_of_token, is_scan, outgrown
 from bot.state.model import Repository, State
-from bot.vocabulary import InstallationId, RepoId, Visibility
+from bot.state.reach import list_deadlines
+from bot.vocabulary import FOREVER, InstallationId, Instant, RepoId, Visibility
 
 CHUNK = 200
 """Repositories of one entry, so that it stays far below the limit of an entry."""
@@ -45,6 +47,8 @@ class Found:
     repositories: tuple[RepositorySnapshot, ...]
     gone: tuple[RepoId, ...] = ()
     unlisted: str | None = None
+    out_of_reach: tuple[RepoId, ...] = ()
+    """Known repositories that a user's token does not reach, as GitHub has just confirmed."""
 
 
 Listed = TypeVar("Listed")
@@ -66,7 +70,9 @@ async def survey(
     for place, found in enumerate(listed):
         if found.unlisted is None:
             gone = await _gone(send, found.installation, everywhere, state())
-            listed[place] = replace(found, gone=gone)
+            hidden = [repo for repo in gone if await _is_out_of_reach(send, repo, state())]
+            gone = tuple(repo for repo in gone if repo not in hidden)
+            listed[place] = replace(found, gone=gone, out_of_reach=tuple(hidden))
     return tuple(listed)
 
 
@@ -136,6 +142,28 @@ async def _gone(
     return tuple(gone)
 
 
+async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
+    """Whether a repository that is not served any more only lacks a wider token. Raises Outage."""
+    home = state.repositories.get(repo)
+    if home is None or home.installation is None or not is_of_token(home.installation):
+        return False
+    if is_left_out_by_name(state.policy.selection, home.snapshot.name):
+        return False
+    outcome = await send(reader.repository_call(home.installation, home.snapshot.name))
+    shown = reader.read_repository(outcome)
+    if shown is None or shown.id != repo:
+        return True
+    selection = state.policy.selection or Selection()
+    return shown.owner == home.snapshot.owner and reader.read_selected(outcome, selection)
+
+
+def give_up_overdue(found: Found, state: State, now: Instant) -> Found:
+    """Count as gone what has been out of reach for too long, and still is."""
+    deadlines = list_deadlines(state)
+    overdue = [repo for repo in found.out_of_reach if deadlines.get(repo, FOREVER) <= now]
+    return replace(found, gone=(*found.gone, *overdue))
+
+
 def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
     """What the state does not know of ``found`` yet, in pieces that fit into an entry each."""
     id_, known = found.installation.id, state.repositories
@@ -144,18 +172,18 @@ def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
         for repository in found.repositories
         if repository.id not in known
         or known[repository.id].installation != id_
+        or known[repository.id].is_out_of_reach
         or not is_same(known[repository.id].snapshot, repository)
     ]
     removed = tuple(
         repo for repo in found.gone if repo in known and known[repo].installation == id_
     )
-    if not added and not removed and _known(found.installation, state):
+    lost = tuple(repo for repo in found.out_of_reach if not state.is_out_of_reach(repo))
+    if not added and not removed and not lost and _known(found.installation, state):
         return ()
     chunks = [added[at : at + CHUNK] for at in range(0, len(added), CHUNK)] or [[]]
-    return tuple(
-        _changed(found.installation, tuple(chunk), removed if at == 0 else ())
-        for at, chunk in enumerate(chunks)
-    )
+    first, *others = (_changed(found.installation, tuple(chunk)) for chunk in chunks)
+    return replace(first, removed=removed, out_of_reach=lost), *others
 
 
 def await_app(found: Iterable[Found], state: State) -> None:
@@ -213,9 +241,7 @@ def is_same(known: RepositorySnapshot, seen: RepositorySnapshot) -> bool:
 
 
 def _changed(
-    installation: InstallationRead,
-    added: tuple[RepositorySnapshot, ...],
-    removed: tuple[RepoId, ...],
+    installation: InstallationRead, added: tuple[RepositorySnapshot, ...]
 ) -> InstallationChanged:
     source = Source(SURVEYED, installation.id, None, NOBODY)
     change = InstallationChange.REPOSITORIES
@@ -225,7 +251,6 @@ def _changed(
         installation.account,
         change,
         added,
-        removed,
-        installation.suspended,
-        installation.at,
+        suspended=installation.suspended,
+        at=installation.at,
     )

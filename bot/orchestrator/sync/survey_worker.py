@@ -2,7 +2,8 @@
 
 A survey is made at the start of a term, when a webhook comes from an unknown installation, when GitHub refuses or
 restores access to an installation, and regularly while one is suspended or its repositories are not listed. One is also
-made when a repository leaves or returns, since the webhook that said so may be late. What it finds enters the log
+made when a repository leaves or returns, since the webhook that said so may be late, and when the time of
+one that is out of reach is over. What it finds enters the log
 as inbounds of its own. A cause whose installation is unknown waits for that, because it decides what a name like
 ``WAZAA#29`` means.
 """
@@ -14,10 +15,11 @@ from bot.github.reader import NotOffered
 from bot.orchestrator.inputs.admission import admitted, reselects
 from bot.orchestrator.inputs.incoming_text import has_left, source_of
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.sync.survey import Found, await_app, news, survey, taken_over
+from bot.orchestrator.sync.survey import Found, await_app, give_up_overdue, news, survey, taken_over
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
 from bot.state.model import State
+from bot.state.reach import list_deadlines
 from bot.vocabulary import InstallationId, Instant
 
 SURVEY = "survey"
@@ -39,6 +41,7 @@ class SurveyWorker:
         self.opened: Callable[[], None] = lambda: None
         self._due = context.watch(lambda state: state.installations)
         context.watch(lambda state: state.left, self._due)
+        context.watch(lambda _: context.since, self._due)  # a timer stands still in a sleep
         self._left = context.state.left
         """``state.left`` at the start of the last survey."""
         self._wanted = True
@@ -139,11 +142,13 @@ class SurveyWorker:
         return self._wanted or moved or (again is not None and again <= self._context.now)
 
     def _look_again_at(self) -> Instant | None:
-        if self._refusals or any(
-            account.suspended for account in self._context.state.installations.values()
-        ):
+        state = self._context.state
+        deadlines = list_deadlines(state).values()
+        is_overdue = any(deadline <= self._looked_at for deadline in deadlines)
+        is_suspended = any(account.suspended for account in state.installations.values())
+        if self._refusals or is_suspended or is_overdue:
             return Instant(self._looked_at + self._context.limits.suspended)
-        return None
+        return min(deadlines, default=None)
 
     def _renamed(self, inbound: Inbound) -> bool:
         """Whether the owner's login in a webhook is unknown."""
@@ -168,6 +173,7 @@ class SurveyWorker:
         ):
             await self._piece(f"{at}:{number}", one)
         self._deciding, context.surveyed = False, True
+        context.caught_up()
         if not self._wanted:
             self._checked |= self._strangers - set(context.state.installations)
             self._strangers.clear()
@@ -179,7 +185,8 @@ class SurveyWorker:
 
     def _pieces(self, found: tuple[Found, ...]) -> Iterator[InstallationChanged]:
         """The changes to decide. If another webhook determined the first owner meanwhile, other owners are left out."""
-        for one in found:
-            for piece in news(one, self._context.state):
-                if admitted(piece, self._context.state):
+        state = self._context.state
+        for listed in found:
+            for piece in news(give_up_overdue(listed, state, self._looked_at), state):
+                if admitted(piece, state):
                     yield piece

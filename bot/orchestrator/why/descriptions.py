@@ -20,6 +20,7 @@ from bot.record.fact import (
     ItemObserved,
     ItemRemoved,
     OperatorAnswered,
+    ReachChanged,
     ReplyWithheld,
     RepositoryObserved,
     RepositoryRemoved,
@@ -91,6 +92,12 @@ SENTENCES = Registry[LogDescription[Any]](
         InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"
     ),
     LogDescription(RepositoryObserved, _observed),
+    LogDescription(
+        ReachChanged,
+        lambda fact, say: (
+            f"the token {'reaches' if fact.reached else 'does not reach'} {say.repository(fact.repo)} now"
+        ),
+    ),
     LogDescription(
         RepositoryRemoved,
         lambda fact, say: (

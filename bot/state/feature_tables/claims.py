@@ -9,7 +9,7 @@ from bot.record.link import Link
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
-from bot.state.visibility import may_know
+from bot.state.visibility import may_know_in_reach
 from bot.vocabulary import (
     Duration,
     Index,
@@ -200,7 +200,7 @@ def closers(item: IssueId, state: State) -> Iterator[IssueId]:
     """The items with a confirmed "closes" link to ``item``, as far as its readers may know of them."""
     for link in state.links_of.get(item, ()):
         if link.relation is Relation.CLOSES and link.target == item:
-            shown = may_know(state, link.source.repo, item.repo)
+            shown = may_know_in_reach(state, link.source.repo, item.repo)
             if shown and state.links[link].confirmed:
                 yield link.source
 

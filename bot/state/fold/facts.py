@@ -18,6 +18,7 @@ from bot.record.fact import (
     ItemObserved,
     ItemRemoved,
     OperatorAnswered,
+    ReachChanged,
     ReplyWithheld,
     RepositoryObserved,
     RepositoryRemoved,
@@ -29,7 +30,7 @@ from bot.record.link import (
     LinkVouched,
 )
 from bot.registry import Registry, derived
-from bot.state import deliveries, graph, imports, keys, tables
+from bot.state import deliveries, graph, imports, keys, reach, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
 from bot.state.feature_tables.approvals import Edit, note_edit
 from bot.state.fold import away, moves
@@ -136,6 +137,8 @@ def _observe_repository(
         before = known.snapshot
         if before.owner == repository.owner and before.visibility is repository.visibility:
             home = replace(home, readers=known.readers)
+    if known is not None and known.installation == installation:
+        home = replace(home, absence=known.absence)
     branch.repositories = branch.repositories.set(repository.id, home)
     away.entrust(branch, branch.policy)
     graph.bump(branch, keys.REPOSITORIES, index)
@@ -243,6 +246,7 @@ FOLDS = Registry[Fold[Any]](
     Fold(InstallationRemoved, _remove_installation),
     Fold(RepositoryObserved, _observe_repository),
     Fold(RepositoryRemoved, _remove_repository),
+    Fold(ReachChanged, reach.change_reach),
     Fold(Imported, _import),
     Fold(ItemObserved, _observe_item),
     Fold(HeadObserved, _observe_head),

@@ -45,7 +45,7 @@ class Roster:
         except UserMistake as mistake:
             return Candidate(profile, trouble=str(mistake))
         homes = state.repositories.items()
-        repos = [repo for repo, one in homes if not state.suspended(one.installation)]
+        repos = [repo for repo, one in homes if not state.is_cut_off(one)]
         roles = await asyncio.gather(*(self.access.role(user, repo) for repo in repos))
         sees, works = (
             frozenset(repo for repo, role in zip(repos, roles, strict=True) if role.covers(needed))

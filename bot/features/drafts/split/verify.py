@@ -158,7 +158,7 @@ def destinations(plan: IssueId, audience: Audience) -> list[RepoId]:
         repo
         for repo, one in state.repositories.items()
         if one.installation is not None
-        and not (one.snapshot.archived or state.suspended(one.installation))
+        and not (one.snapshot.archived or state.is_cut_off(one))
         and audience.may_name(repo)
         and may_know(state, plan.repo, repo)
     ]

@@ -21,6 +21,7 @@ from bot.features.sessions.yjs.warnings import CLOSED, MISSING, warnings
 from bot.frozen import replace
 from bot.messaging.events.formats import timestamp
 from bot.messaging.group import Group, commit
+from bot.messaging.tokens import OPERATOR
 from bot.record import codec
 from bot.record.payload import Erased
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
@@ -36,6 +37,7 @@ from bot.state.feature_tables.sessions import (
     sessions_at,
     task_name,
 )
+from bot.state.reach import find_out_of_reach
 from bot.vocabulary import Instant, Permission, TextId
 
 LISTED = 200
@@ -146,6 +148,9 @@ class SessionTools:
         return await self._shown(caller, new, more)
 
     async def erase(self, caller: Caller, asked: tools.SessionErase) -> tools.SessionOutcome:
+        if caller.grant == OPERATOR:  # `ecos erase` also erases what is out of reach
+            repos = caller.sees | find_out_of_reach(caller.state)
+            caller = replace(caller, sees=repos, works=repos)
         call, what = _call(caller, asked.session, SessionVerb.ERASE), asked.note.strip().lower()
         message = await _erase(caller, call, what, self._calls, self._sessions)
         return self._done(caller, call.session, message)

@@ -1,0 +1,257 @@
+"""A repository that the user's token does not reach is hidden, and loses nothing for 30 days."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.checkup.reach import check_reach
+from bot.dashboard.view import seen_by
+from bot.errors import UserMistake
+from bot.features.claims.tools.arguments import Claim, Context, Note
+from bot.features.sessions.yjs.store import Store
+from bot.github.port import Answer
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from bot.record.policy import Agent
+from bot.state import snapshot
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.reach import KEPT
+from bot.vocabulary import DAY, HOUR, RepoName
+from bot.work.reasons import Status
+from bot.work.status import for_readers
+from tests.features.claims.harness import AgentHarness
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import policy, seeded_store
+from tests.replica.virtual import Life
+
+STORY = """
+name: reach
+ecosystem:
+  app: ecos
+  owners: {gerivdb: {}}
+  users: {anna: {}, tom: {}}
+  repositories:
+    gerivdb/WAZAA:
+      visibility: private
+      roles: {anna: admin, tom: triage}
+      issues:
+        - {number: 29, by: anna, title: The plan}
+        - {number: 31, by: tom, title: A chore}
+        - {number: 32, by: tom, title: Another chore}
+    gerivdb/Vault:
+      visibility: private
+      roles: {anna: admin, tom: triage}
+      issues:
+        - {number: 7, by: anna, title: Secret keys}
+        - {number: 8, by: anna, title: Secret locks}
+    gerivdb/Site:
+      visibility: public
+      roles: {anna: admin, tom: triage}
+      issues: [{number: 1, by: anna, title: A page}]
+acts:
+  - {at: 2026-03-02T09:00:00Z, by: anna, comment: "WAZAA#29", body: never played}
+expect: []
+"""
+PERSONAL = STORY.replace("{gerivdb: {}}", "{gerivdb: {kind: user}}")
+VAULT = RepoName("gerivdb", "Vault")
+PLAN, CHORE, OTHER, KEYS, LOCKS = "WAZAA#29", "WAZAA#31", "WAZAA#32", "Vault#7", "Vault#8"
+NOT_FOUND = Answer(404, body={"message": "Not Found"})
+
+
+def rules(**changes):
+    changes = {"trust": [["gerivdb/WAZAA", "gerivdb/Vault"]], **changes}
+    read = policy(owners=["gerivdb"], adopted=["gerivdb"], repositories={}, **changes)
+    return replace(read, agents=(Agent("ada", user="tom"),))
+
+
+class Laptop(PollingHarness, AgentHarness):
+    """``token`` changes GitHub's answers, as another token would. The chore waits for the keys."""
+
+    def __init__(self, monkeypatch, story=STORY, user="anna", **settings):
+        self._edits, self.token = Store(None), wide
+        send = Life.send
+
+        async def send_with_token(life, call):
+            if call.path.endswith("/repos"):  # its ETag is that of the whole list
+                call = replace(call, etag="")
+            return await self.token(call, lambda: send(life, call))
+
+        monkeypatch.setattr(Life, "send", send_with_token)
+        PollingHarness.__init__(self, user, policy=rules(**settings), store=seeded_store(story))
+        self._user = user
+        self.say("tom", PLAN, "/ecos agent ada")
+        self.say("tom", CHORE, f"/ecos link {KEYS} as depends-on")
+        self.say("tom", KEYS, f"/ecos link {PLAN} as part-of")
+        self.catch_up()
+
+    def start_with(self, token, *, after=0):
+        self.token = token
+        self.sleep(after)
+        return self.restart(self._user)
+
+    def flow(self, until=HOUR // 6):
+        return super().flow(until)
+
+    def has_vault(self):
+        return self.id(KEYS) in self.state.items
+
+    def status(self, where):
+        item = self.id(where)
+        return for_readers(self.state, item.repo).status(item)
+
+
+async def wide(call, send):
+    return await send()
+
+
+async def narrow(call, send):
+    if "/Vault" in call.path:
+        return NOT_FOUND
+    answer = await send()
+    if isinstance(answer.body, list):
+        rows = [row for row in answer.body if "/Vault" not in str(row.get("url"))]
+        return replace(answer, body=rows)
+    return answer
+
+
+async def empty(call, send):
+    if call.path.endswith("/repos"):
+        return Answer(200, body=[])
+    return NOT_FOUND if call.path.startswith("/repos/") else await send()
+
+
+async def expired(call, send):
+    return Answer(401, body={"message": "Bad credentials"})
+
+
+async def without_sso(call, send):
+    if call.path.startswith(("/repos/", "/orgs/")):
+        return Answer(403, headers={"x-github-sso": "required"}, body={"message": "SAML"})
+    return await send()
+
+
+def test_it_is_hidden_keeps_everything_and_is_read_when_it_returns(monkeypatch):
+    laptop = Laptop(monkeypatch)
+    laptop.rewrite("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
+    laptop.call("ada", Claim(LOCKS))
+    laptop.call("ada", Note(LOCKS, "Half done"))
+    links, written = laptop.catch_up().links(), len([*laptop.deeds()])
+    assert "Secret keys" in laptop.shown(PLAN)[0]
+
+    laptop.start_with(narrow)
+    laptop.say("tom", LOCKS, f"/ecos link {OTHER} as uses")
+    laptop.say("tom", CHORE, "/ecos status")
+    laptop.start_with(narrow, after=12 * HOUR).start_with(narrow, after=2 * HOUR)
+    assert "Vault" not in "".join((*laptop.shown(PLAN), *laptop.shown(CHORE)))
+    assert laptop.warnings == []
+    assert "**blocked**" in laptop.said(CHORE)[-1]
+    with pytest.raises(UserMistake, match="no issue that you can see"):
+        laptop.call("ada", Context(LOCKS))
+    for_agent = laptop.call("ada", Context(CHORE))
+    assert for_agent["work_status"] == "blocked"
+    assert "Vault" not in str(for_agent)
+    kinds = {deed.kind for deed in [*laptop.deeds()][written:]}
+    assert not kinds & {"label-removed", "blocker-removed", "sub-issue-removed"}
+    assert snapshot.load(snapshot.save(laptop.state)) == laptop.state
+    (finding,) = check_reach(laptop.state)
+    assert "gerivdb/Vault" in str(finding)
+    assert "until 2026-04-01" in str(finding)
+
+    laptop.start_with(wide).catch_up()
+    assert laptop.links() == {*links, (LOCKS, "uses", OTHER)}
+    assert laptop.id(LOCKS) in CLAIMS.of(laptop.state)
+    assert laptop.call("ada", Context(LOCKS))["notes"][0]["text"] == "Half done"
+    assert "Secret keys" in "".join(laptop.shown(PLAN))
+    assert [*check_reach(laptop.state)] == []
+
+
+def test_it_is_erased_after_30_days_only_if_github_confirms_it(monkeypatch):
+    laptop = Laptop(monkeypatch).start_with(narrow)
+    assert laptop.start_with(wide, after=KEPT + DAY).has_vault()
+
+    laptop.start_with(narrow).start_with(narrow, after=KEPT - HOUR // 6)
+    title = laptop.state.items[laptop.id(KEYS)].title
+    assert laptop.history.text(title) == "Secret keys"
+    laptop.wait(HOUR // 6).flow()
+    assert not laptop.has_vault()
+    assert laptop.history.text(title) is None
+    assert laptop.status(CHORE) is Status.READY
+
+
+@pytest.mark.parametrize(
+    "token", [empty, without_sso, pytest.param(expired, marks=pytest.mark.long)]
+)
+def test_a_refused_token_changes_nothing(monkeypatch, token):
+    laptop = Laptop(monkeypatch).start_with(narrow)
+    before = laptop.state
+    laptop.token = token
+    laptop.sleep(KEPT + DAY)
+    laptop.die()
+    laptop.wait(HOUR // 20)
+    assert (laptop.state.repositories, laptop.state.links) == (before.repositories, before.links)
+    assert len(laptop.warnings) == 1
+
+
+@pytest.mark.long
+def test_the_policy_erases_it_at_once(monkeypatch):
+    laptop = Laptop(monkeypatch).start_with(narrow)
+    laptop.policy = rules(select={"exclude": ["Vault"]})
+    assert not laptop.start_with(narrow).has_vault()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("restarts", [True, False])
+def test_a_waiting_write_goes_out_when_it_returns(monkeypatch, restarts):
+    laptop = Laptop(monkeypatch)
+    replies = len(laptop.said(LOCKS))
+
+    async def narrowing(call, send):
+        if call.writes and "/Vault" in call.path:
+            laptop.token = narrow
+            return NOT_FOUND
+        return await send()
+
+    laptop.token = narrowing
+    laptop.say("tom", LOCKS, "/ecos status")
+    laptop.wait(HOUR // 2)
+    assert laptop.state.is_out_of_reach(laptop.id(LOCKS).repo)
+    laptop.act(acts.CloseIssue("tom", VAULT, 7))
+    if restarts:
+        laptop.start_with(narrow, after=5 * DAY).start_with(wide)
+    laptop.token = wide
+    laptop.catch_up().catch_up()
+    assert len(laptop.said(LOCKS)) == replies + 1
+    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (Status.READY, [])
+
+
+@pytest.mark.long
+def test_only_what_waited_before_waits_and_only_for_those_who_saw_that(monkeypatch):
+    laptop = Laptop(monkeypatch)
+    laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
+    laptop.act(acts.CloseIssue("tom", VAULT, 8))
+    laptop.say("anna", KEYS, "Blocks gerivdb/Site#1")
+    state = laptop.catch_up().start_with(narrow).state
+    assert (laptop.status(OTHER), laptop.labels(OTHER)) == (Status.READY, [])
+    assert (laptop.status("Site#1"), laptop.labels("Site#1")) == (Status.READY, [])
+
+    vault = laptop.id(KEYS).repo
+    on_dashboard = seen_by(state, set(state.repositories) - {vault}, None, [vault])
+    for view in (state, on_dashboard):
+        work = Audience(view, lambda _: None, "").work
+        statuses = [work.status(laptop.id(where)) for where in (CHORE, OTHER, "Site#1")]
+        assert statuses == [Status.BLOCKED, Status.READY, Status.BLOCKED]
+
+
+@pytest.mark.long
+def test_a_personal_account_keeps_the_readers_and_the_settings_of_the_repository(monkeypatch):
+    laptop = Laptop(monkeypatch, PERSONAL, "gerivdb", trust=[], trust_same_readers=True)
+    laptop.act(acts.WriteFile("gerivdb", VAULT, ".github/ecos.yml", "language: fr"))
+    laptop.catch_up()
+    vault = laptop.id(KEYS).repo
+    readers, files = laptop.state.repositories[vault].readers, laptop.state.files
+    assert readers
+    assert files
+    laptop.start_with(narrow)
+    assert (laptop.state.repositories[vault].readers, laptop.state.files) == (readers, files)
+    assert (laptop.status(CHORE), laptop.labels(CHORE)) == (Status.BLOCKED, ["blocked"])
+    assert laptop.warnings == []
