@@ -14,6 +14,7 @@ from contextlib import closing, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
+from bot.runner.agents.gh_config import write_gh_config
 from bot.runner.agents.launch import CannotStart, Job, NotInWorkspace
 from bot.runner.agents.log import Log
 from bot.runner.agents.output import LONGEST_EVENT, READERS, Kind, Reader, Updates, cause_in
@@ -149,6 +150,8 @@ async def _clean_up(job: Job) -> None:
 def _make_folders(job: Job) -> None:
     for folder in (job.folder, job.files):
         make_private_folder(folder)
+    with suppress(PermissionError):  # a container wrote there as root, and it has no keyring
+        write_gh_config(job.files)
 
 
 async def _finish(work: Coroutine[Any, Any, None]) -> None:

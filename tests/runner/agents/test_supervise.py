@@ -285,3 +285,17 @@ print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+
         assert writable == ["~/cache/a", "a"]
     with pytest.raises(CannotStart, match="exists inside the wrapper"):
         await run_agent(job_of(tmp_path, command=["missing"], bubblewrap=True), "", Progress())
+
+
+async def test_gh_has_a_useless_token_in_place_of_that_in_the_keyring(tmp_path):
+    outside = tmp_path / "outside"
+    outside.write_text("mine", "utf-8")
+    show_hosts = 'cat "$GH_CONFIG_DIR/hosts.yml" >> seen'
+    leave_link = f'ln -sf "{outside}" "$GH_CONFIG_DIR/hosts.yml"'
+    job = job_of(tmp_path, command=sh(f"{show_hosts}; {leave_link}"), test=[sh(show_hosts)])
+
+    await run_agent(job, "", Progress())
+    await run_tests(job)
+
+    assert (job.workspace / "seen").read_text("utf-8").count("oauth_token: agents-have-no") == 2
+    assert outside.read_text("utf-8") == "mine"
