@@ -98,6 +98,14 @@ class Folder:
     def work(self) -> Path:
         return self.root / "work"
 
+    def create(self) -> "Folder":
+        """Make the folder, and return it under the path by which other programs find it.
+
+        The Python of the Microsoft Store redirects new folders in ``%LOCALAPPDATA%``, and git does not see that.
+        """
+        make_private_folder(self.root)
+        return Folder(self.root.resolve())
+
     def issue(self, item: str) -> IssueFiles:
         """``item``: ``owner/name#12``."""
         return IssueFiles(self.root, item)

@@ -128,3 +128,10 @@ def test_the_runner_loads_neither_state_nor_orchestrator() -> None:
 
     assert "bot.runner.attempt" in loaded
     assert [name for name in loaded if name.startswith(("bot.state", "bot.orchestrator"))] == []
+
+
+def test_the_folder_is_resolved_once_it_exists(tmp_path, monkeypatch):
+    """The Store's Python tells where it has put a folder only after it was made."""
+    named, real = tmp_path / "ecos" / "run", tmp_path / "LocalCache" / "run"
+    monkeypatch.setattr(Path, "resolve", lambda path: real if path.exists() else path)
+    assert Folder(named).create().work == real / "work"

@@ -3,7 +3,7 @@
 import asyncio
 import sys
 from collections.abc import AsyncIterator, Iterator, Mapping
-from contextlib import ExitStack, aclosing, asynccontextmanager
+from contextlib import ExitStack, aclosing, asynccontextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -145,6 +145,9 @@ async def _parts(
     refuse_redirect(settings, terminal.environment)
     auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     api, folder = settings.github_api_url, folder_of(environment, options.folder)
+    if not options.dry_run:
+        with suppress(OSError):  # taking a name in the folder reports it
+            folder = folder.create()
     async with aclosing(bot), RunnerGitHub(api, auth) as github:
         pulls = Pulls(github, api, lambda: auth.token.value)
         yield Parts(
