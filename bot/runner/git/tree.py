@@ -120,7 +120,8 @@ class Tree:
         self._write("HEAD", f"ref: {self._ref}\n")
         await self.git("reset", "--quiet", "--hard", commit, "--")
         if clean:
-            await self.git("clean", "-fdq")
+            # Git for Windows fails on a file called `nul`. It is litter, so it is never committed.
+            await self.git("clean", "-fdq", "--exclude=[Nn][Uu][Ll]")
 
     def point_at(self, commit: str) -> None:
         """Move the branch to a commit that has the files as they are."""

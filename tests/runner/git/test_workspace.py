@@ -332,3 +332,14 @@ async def test_commit_that_a_person_removed_from_the_base_does_not_come_back(ori
     git(origin.bare, "update-ref", "refs/heads/main", "main~")
     await publish(work, {"b.txt": "b"})
     assert origin.files(work.branch) == ["a.txt", "b.txt"]
+
+
+@long
+async def test_git_is_not_asked_to_remove_a_file_called_nul(origin):
+    work = await origin.prepared()
+    write(work.path, {"b.txt": "b"})
+    await work.collect()
+    async with work.testing():
+        write(work.path, {"out/NUL": "", "out/report.xml": ""})
+    assert [path.name for path in (work.path / "out").iterdir()] == ["NUL"]
+    assert (await work.collect()).files == ("b.txt",)
