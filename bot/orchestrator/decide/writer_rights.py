@@ -53,5 +53,6 @@ async def rights_in(
     sees_all = is_scan(installation) or repository.owner in known
     if not sees_all or len(known) < len(listed) or reader.next_page(call, outcome):
         return Rights(known)
+    known.setdefault(repository.owner, Permission.ADMIN)  # even if a server does not list the owner
     public = repository.visibility is Visibility.PUBLIC
     return Rights(known, Permission.READ if public else Permission.NONE)

@@ -1,9 +1,17 @@
 """A text that names many items is read although GitHub fails now and then: what was answered is not asked again."""
 
+from types import SimpleNamespace
+
+import pytest
+
+from bot.github.port import Answer
 from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide.decision_worker import FRESH
-from bot.vocabulary import Duration
+from bot.orchestrator.decide.writer_rights import rights_in
+from bot.record.snapshots import Actor, RepositorySnapshot
+from bot.state.imports import scan_installation
+from bot.vocabulary import Duration, Permission, RepoId, RepoName, UserId, Visibility
 from tests.replica.harness import ReplicaHarness
 
 SAID = "Depends on #30, #300 and FLUENCE#200"
@@ -65,3 +73,16 @@ def test_an_answer_is_not_believed_for_long() -> None:
     harness.wait(20 * FRESH)
 
     assert 1 < len(asked(harness, "/WAZAA/issues/300")) < 20
+
+
+@pytest.mark.anyio
+async def test_a_scan_knows_the_right_of_an_owner_whom_the_list_lacks():
+    owner = Actor(UserId(7), "marie")
+    snapshot = RepositorySnapshot(RepoId(1), RepoName("marie", "api"), owner.id, Visibility.PRIVATE)
+    home = SimpleNamespace(snapshot=snapshot, installation=scan_installation(owner.id))
+
+    async def list_nobody(_):
+        return Answer(200, body=[])
+
+    rights = await rights_in(home, owner, list_nobody)
+    assert (rights.of(owner.id), rights.of(UserId(8))) == (Permission.ADMIN, Permission.NONE)
