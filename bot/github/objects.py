@@ -102,6 +102,7 @@ class Repository(Shape):
     fork: bool | None = None
     topics: tuple[str, ...] | None = None
     description: str | None = None
+    has_issues: object = None
 
     def candidate(self) -> Candidate:
         name = RepoName(self.owner.login, self.name)

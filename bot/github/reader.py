@@ -38,7 +38,6 @@ from bot.vocabulary import (
     Instant,
     IssueRef,
     Permission,
-    RepoId,
     RepoName,
     UserId,
 )
@@ -229,10 +228,9 @@ def read_repositories(
     return tuple(r.snapshot() for r in page.repositories if selects(selection, r.candidate()))
 
 
-def read_descriptions(outcome: Outcome) -> dict[RepoId, str]:
-    """Of the repositories on one page."""
-    page = parsed(outcome, _Repositories, "repositories")
-    return {one.id: one.description for one in page.repositories if one.description}
+def read_whole_repositories(outcome: Outcome) -> list[Repository]:
+    """Read the repositories of one page, with the fields that a snapshot lacks."""
+    return parsed(outcome, _Repositories, "repositories").repositories
 
 
 def repository_installation_call(name: RepoName) -> Call:

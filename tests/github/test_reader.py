@@ -134,7 +134,7 @@ READERS = [
     read_repositories,
     read_installation,
     reader.read_collaborators,
-    reader.read_descriptions,
+    reader.read_whole_repositories,
     selected,
     comment.read_shown,
 ]

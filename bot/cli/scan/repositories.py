@@ -31,7 +31,6 @@ class _Repository(Repository):
     owner: _Owner
     html_url: str | None = None
     pushed_at: datetime | None = None
-    has_issues: object = None
     open_issues_count: object = None
 
 

@@ -4,7 +4,7 @@ Everything in them may be seen by the plan's readers, and read by an agent: a te
 maintainer approves it, and hidden text is removed. The crew's process has no token, so the bot answers.
 """
 
-from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -97,6 +97,9 @@ class Lookups(Passages):
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._index: Index[IssueId] | None = None
         self._asked = 0
+        self._listed: set[InstallationId] = set()
+        self._descriptions: dict[RepoId, str] = {}
+        self._without_issues: set[RepoId] = set()
         self.shown: set[IssueId] = set()
 
     @property
@@ -153,8 +156,10 @@ class Lookups(Passages):
 
     async def verified(self, proposal: Proposal, brief: Brief) -> Verified:
         """A model's proposal, verified in a thread, since it is compared with thousands of titles."""
+        await self._list_repositories()
+        excluded = frozenset(self._without_issues)
         return await self._context.in_thread(
-            partial(verify.verify, proposal, brief, self._audience())
+            partial(verify.verify, proposal, brief, self._audience(), without_issues=excluded)
         )
 
     async def _answer(self, brief: Brief, question: Question) -> object:
@@ -225,32 +230,34 @@ class Lookups(Passages):
         return replace(work, title=plain(title, WORDS_LIMIT), body=plain(body, WORDS_LIMIT))
 
     async def _repositories(self, _: str) -> object:
-        described: dict[RepoId, str] = {}
-        homes = (self.state.repositories[one].installation for one in self._destinations())
-        for installation in sorted({one for one in homes if one is not None}):
-            described |= await self._descriptions(installation)
+        await self._list_repositories()
         audience, repos = self._audience(), self._destinations()
         rows = {
-            audience.repository(one): plain(described.get(one, ""), DESCRIPTION_LIMIT)
+            audience.repository(one): plain(self._descriptions.get(one, ""), DESCRIPTION_LIMIT)
             for one in repos[:REPOSITORIES]
         }
         more = {"not_listed": len(repos) - len(rows)} if len(repos) > len(rows) else {}
         return {"repositories": rows, **more, "skills": verify.known_skills(audience)}
 
-    async def _descriptions(self, installation: InstallationId) -> Mapping[RepoId, str]:
-        """As many as GitHub gives at present."""
-        found: dict[RepoId, str] = {}
+    async def _list_repositories(self) -> None:
+        """Learn the descriptions of the destinations, and which of them have issues turned off."""
+        homes = (self.state.repositories[repo].installation for repo in self._destinations())
+        for installation in sorted({*filter(None, homes)} - self._listed):
+            with suppress(Outage):  # the next lookup asks again
+                await self._list_installation(installation)
+                self._listed.add(installation)
+
+    async def _list_installation(self, installation: InstallationId) -> None:
         call: Call | None = reader.installation_repositories_call(installation)
         for _ in range(_PAGES):
             if call is None:
                 break
             outcome = await self._context.send(call)
-            try:
-                found |= reader.read_descriptions(outcome)
-            except Outage:
-                break
+            for repository in reader.read_whole_repositories(outcome):
+                self._descriptions[repository.id] = repository.description or ""
+                if repository.has_issues is False:
+                    self._without_issues.add(repository.id)
             call = reader.next_page(call, outcome)
-        return found
 
     async def _readme(self, name: str) -> object:
         repo = verify.repository_named(name, self._audience())
@@ -277,7 +284,7 @@ class Lookups(Passages):
         state = self.state
         near = {one.repo for one in work_of(self._plan, state)}
         return sorted(
-            verify.destinations(self._plan, self._audience()),
+            {*verify.destinations(self._plan, self._audience())} - self._without_issues,
             key=lambda repo: (
                 repo != self._plan.repo,
                 repo not in near,

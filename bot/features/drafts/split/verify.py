@@ -114,10 +114,18 @@ class Verified:
 
 
 def verify(
-    proposal: Proposal, brief: Brief, audience: Audience, *, by_model: bool = True
+    proposal: Proposal,
+    brief: Brief,
+    audience: Audience,
+    *,
+    by_model: bool = True,
+    without_issues: frozenset[RepoId] = frozenset(),
 ) -> Verified:
-    """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work."""
-    verifier = _Verifier(proposal, brief, audience, by_model)
+    """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work.
+
+    ``without_issues``: the repositories that are known to have issues turned off.
+    """
+    verifier = _Verifier(proposal, brief, audience, by_model, without_issues)
     kept, problems = dict[str, Checked](), list[Problem]()
     keys = Counter(one.key for one in proposal.issues)
     for place, issue in enumerate(proposal.issues):
@@ -198,11 +206,16 @@ def _grammar(audience: Audience) -> Grammar:
 
 class _Verifier:
     def __init__(
-        self, proposal: Proposal, brief: Brief, audience: Audience, by_model: bool
+        self,
+        proposal: Proposal,
+        brief: Brief,
+        audience: Audience,
+        by_model: bool,
+        without_issues: frozenset[RepoId],
     ) -> None:
         self._brief, self._audience, self._by_model = brief, audience, by_model
         self._state, self._keys = audience.state, {one.key for one in proposal.issues}
-        self._destinations = destinations(brief.target, audience)
+        self._destinations = {*destinations(brief.target, audience)} - without_issues
         self._plan = f"{brief.title}\n{brief.text}"
         self._words = _bare(self._plan)
 

@@ -63,6 +63,7 @@ class Repository:
     topics: tuple[str, ...] = ()
     description: str | None = None
     default_branch: str = MAIN
+    has_issues: bool = True
 
 
 @dataclass(frozen=True, slots=True)

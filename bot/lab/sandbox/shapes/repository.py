@@ -87,7 +87,7 @@ def repository(store: Store, repo: Repository) -> Json:
         "fork": repo.fork,
         "archived": repo.archived,
         "disabled": False,
-        "has_issues": True,
+        "has_issues": repo.has_issues,
         "default_branch": repo.default_branch,
         "topics": list(repo.topics),
         "is_template": False,

@@ -413,6 +413,21 @@ def test_a_models_proposal_names_the_model_and_what_is_left_out() -> None:
 
 
 @long
+def test_no_issue_is_proposed_for_a_repository_without_issues():
+    here = replace(FIRST, key="N2", title="Page somebody", repository="WAZAA")
+    finished = Finished((), Engine.CREW, proposal=Proposal((FIRST, here), ()))
+    world = World(Course(crew=lambda _: ((), finished)))
+    store, repo = world.world.store, world.id("FLUENCE#20").repo
+    turned_off = replace(store.repositories[repo], has_issues=False)
+    world.world.store = replace(store, repositories=store.repositories.set(repo, turned_off))
+    world.rewrite("anna", HERE, PLAN)
+
+    proposal = comment.read(world.tell("/ecos split"))
+
+    assert [issue.title for issue in proposal.issues] == ["Page somebody"]
+
+
+@long
 def test_an_issue_waits_for_what_its_line_requires_even_if_the_model_forgets_it() -> None:
     proposal = Proposal((replace(FIRST, lines=(FactId("T2"),)),), ())
     world = answered(Finished((), Engine.CREW, proposal=proposal))
