@@ -23,7 +23,10 @@ from bot.github.registration import EXPIRY, RATE_LIMIT, SCOPES, USER
 from bot.orchestrator.runtime.recovery import recover
 from bot.state.model import State
 
-FINE_GRAINED = "write access to Issues, Pull requests and Commit statuses, and read access to Contents and Actions"
+FINE_GRAINED = (
+    "write access to Issues, Pull requests and Commit statuses, and read access to Contents and Actions. "
+    "For agents, it needs write access to Contents too"
+)
 
 
 @dataclass(frozen=True, slots=True)
