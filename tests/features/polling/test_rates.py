@@ -147,7 +147,7 @@ def test_the_state_is_right_soon_after_a_night_with_500_changes(user: str | None
         return ended and harness.links() == links
 
     while not is_right():
-        assert harness.wait(1_000).now <= woke + 10 * MINUTE
+        assert harness.wait(1_000).now <= woke + 8 * MINUTE
     requests = harness.requests(woke)
     print(f"\nright after {(harness.now - woke) / 1000} s and {len(requests)} requests")
     requests = harness.wait(10 * MINUTE).requests(woke)
