@@ -106,11 +106,7 @@ async def gather(
     if questions.is_open():
         rights = around.rights.get(where.id) if where and is_imported(inbound) else None
         await _answer(asking, questions, own, rights or Rights())
-    found: list[Detail] = []
-    if (seen := await repository_recheck.visibility(asking, inbound, state)) is not None:
-        found.append(seen)
-    if (doubt := relation_recheck.question(inbound, state)) is not None:
-        found.append(await _related(asking, *doubt))
+    found = await _recheck_doubts(asking, inbound, state)
     examined = any(_examined(heard.reading) for heard in heard_texts)
     if examined and (lacks := await _lacks(asking, own)) is not None:
         found.append(lacks if around.webhooks else Lacks(lacks.permissions))
@@ -142,6 +138,16 @@ async def gather(
         tuple(questions.texts),
         Details(*found),
     )
+
+
+async def _recheck_doubts(asking: Asking, inbound: Inbound, state: State) -> list[Detail]:
+    """Ask GitHub again for a visibility or a relation that ``inbound`` puts in doubt."""
+    found: list[Detail] = []
+    if (seen := await repository_recheck.visibility(asking, inbound, state)) is not None:
+        found.append(seen)
+    if (doubt := relation_recheck.question(inbound, state)) is not None:
+        found.append(await _related(asking, *doubt))
+    return found
 
 
 async def _identify(asking: Asking, inbound: Inbound, around: GatherDependencies) -> AppSeen:
