@@ -10,7 +10,7 @@ may then pass. The property leaves out the pause between writes, so that any dif
 import re
 from collections import defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import ModuleType
 from typing import Any
 
@@ -219,8 +219,23 @@ opened = st.builds(
     adopted=st.sampled_from((True, True, True, False)),
 ).filter(lambda one: one.there is Visibility.PRIVATE or one.here is Visibility.PUBLIC)
 openly = st.lists(doings(DOINGS, (29, 30, 7), OPENLY), min_size=1, max_size=4).map(tuple)
-in_hiding = doings((*DOINGS, "delete", "rename", "archive", "leave", "come"), (7,), IN_HIDING)
-hidden = st.lists(in_hiding, max_size=4).map(tuple)
+REPOSITORY_CHANGES = ("rename", "archive", "leave", "come")
+BETWEEN_DECISIONS = 10_000
+"""So long after any of the gaps, no decision is under way."""
+
+
+def move_repository_changes_between_decisions(turn: Turn) -> Turn:
+    """A change of any repository starts the decisions under way again, since it may change who sees what."""
+    return tuple(
+        replace(doing, after=doing.after + BETWEEN_DECISIONS)
+        if doing.what in REPOSITORY_CHANGES
+        else doing
+        for doing in turn
+    )
+
+
+in_hiding = doings((*DOINGS, "delete", *REPOSITORY_CHANGES), (7,), IN_HIDING)
+hidden = st.lists(in_hiding.map(move_repository_changes_between_decisions), max_size=4).map(tuple)
 
 
 def differences(one: ReplicaHarness, other: ReplicaHarness) -> Iterator[tuple[object, object]]:
@@ -329,17 +344,18 @@ def test_hidden_writes_change_the_order_of_open_ones_only_through_the_shared_rat
     assert sorted(list_writes(Course(), exists=True)) == sorted(list_writes(Course(), exists=False))
 
 
-@pytest.mark.xfail(
-    strict=True, reason="a change of any repository makes the decisions under way start again"
-)
-def test_archiving_a_hidden_repository_does_not_delay_a_reply() -> None:
+def test_archiving_a_hidden_repository_during_a_decision_changes_only_the_order_of_writes() -> None:
     opened = Open(Visibility.PUBLIC, Visibility.PRIVATE, alias=True)
     turns = (says("/ecos unmute\n\n/ecos doctor", 29) + does("part", after=250, other=7),)
-    hidden = (does("archive", 7, after=1),)
+    during = does("archive", 7, after=1)
+    between = move_repository_changes_between_decisions(during)
 
-    with_hidden = writes(played(opened, turns, hidden, exists=True))
+    def list_writes(hidden: Turn) -> list[str]:
+        return writes(played(opened, turns, (hidden,), exists=True))["content"]
 
-    assert with_hidden == writes(played(opened, turns, hidden, exists=False))
+    undisturbed = list_writes(())
+    assert list_writes(between) == undisturbed
+    assert sorted(list_writes(during)) == sorted(undisturbed)
 
 
 @pytest.mark.parametrize("number", [7, 8], ids=["a known item", "no such item"])
