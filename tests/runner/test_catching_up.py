@@ -1,0 +1,117 @@
+"""The runner starts and publishes nothing while the bot has not caught up with the issue's repository."""
+
+import asyncio
+
+import pytest
+
+from bot.cli.main import main
+from bot.lab.runs.lab import USER
+from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.freshness import UNREAD, Freshness
+from bot.record.clients import Ending
+from bot.runner import attempt as attempts
+from bot.runner import claim
+from bot.runner.git.workspace import Workspace
+from bot.vocabulary import RepoName
+
+pytestmark = pytest.mark.anyio
+
+
+class Night:
+    """Makes the bot's state stale, and counts the runner's questions meanwhile."""
+
+    def __init__(self, machine, monkeypatch):
+        self.lab, self.reason, self.stale_beats = machine.lab, None, 0
+        why_stale, beat = Freshness.why_stale, claim.Claim._beat
+
+        async def count_beat(held, **options):
+            stale = await beat(held, **options)
+            self.stale_beats += bool(stale)
+            return stale
+
+        monkeypatch.setattr(Freshness, "why_stale", lambda *args: self.reason or why_stale(*args))
+        monkeypatch.setattr(claim.Claim, "_beat", count_beat)
+        monkeypatch.setattr(claim, "BEAT_SECONDS", 3_600)
+        monkeypatch.setattr(claim, "STALE_SECONDS", 0.01)
+        self._monkeypatch = monkeypatch
+
+    def begin_after(self, owner, method):
+        original = getattr(owner, method)
+
+        async def run_and_sleep(*arguments):
+            result = await original(*arguments)
+            self.reason = UNREAD
+            return result
+
+        self._monkeypatch.setattr(owner, method, run_and_sleep)
+
+    async def start(self, attempt):
+        """Return the running attempt once it has asked several times, or has ended."""
+        running = asyncio.create_task(attempt.run())
+        await self.lab.until(lambda: self.stale_beats >= 3 or running.done())
+        return running
+
+    def end(self, *, closes=False):
+        if closes:
+            self.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
+        self.reason = None
+
+    def is_pushed(self):
+        return {ref.name for ref in self.lab.stage.world.store.tips} != {"main"}
+
+
+@pytest.fixture
+def night(machine, monkeypatch):
+    return Night(machine, monkeypatch)
+
+
+async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_path):
+    started = tmp_path / "started"
+    attempt = await machine.claim_issue(f"touch '{started}'")
+    night.reason = UNREAD
+    running = await night.start(attempt)
+    assert not started.exists()
+
+    night.end()
+    await running
+    assert started.exists()
+
+
+@pytest.mark.parametrize("closes", [False, True], ids=["unchanged", "closed"])
+async def test_a_push_waits_for_the_bot_and_needs_an_open_issue(machine, night, closes):
+    night.begin_after(attempts.Attempt, "_test")
+    running = await night.start(await machine.claim_issue("echo new > table.txt"))
+    assert not night.is_pushed()
+
+    night.end(closes=closes)
+    assert ((await running).ending is Ending.PULL_REQUEST) is not closes
+    assert night.is_pushed() is not closes
+
+
+async def test_an_issue_closed_during_a_long_push_gets_no_pull_request(machine, night, monkeypatch):
+    monkeypatch.setattr(attempts, "LONG_PUSH_SECONDS", -1)
+    night.begin_after(Workspace, "publish")
+    running = await night.start(await machine.claim_issue("echo new > table.txt"))
+
+    night.end(closes=True)
+    await running
+    assert night.is_pushed()
+    assert machine.lab.pulls() == {}
+
+
+@pytest.mark.long
+async def test_a_single_run_fails_if_the_repository_keeps_failing(machine, night, monkeypatch):
+    night.reason = "GitHub answers 502"
+    monkeypatch.setattr(Freshness, "_keeps_failing", lambda *_: True)
+
+    async with machine.lab.runner("--once") as runner:
+        await machine.lab.until(lambda: runner.ended)
+
+    assert await runner.process.wait() == 1
+    assert "502" in runner.events[-1]["detail"]
+
+
+async def test_status_says_that_it_may_be_out_of_date(machine, night, capfd):
+    night.reason = UNREAD
+    await asyncio.to_thread(main, ("status",), machine.lab.environment())
+    assert "This may be out of date: " in capfd.readouterr().err
