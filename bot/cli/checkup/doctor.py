@@ -26,7 +26,7 @@ from bot.cli.client.loopback import speak
 from bot.cli.client.service import bot_report, has_token, served, unserved
 from bot.cli.output.formatting import counted, show_result
 from bot.cli.terminal import Terminal, json_option
-from bot.config.folder import ledger_in
+from bot.config.folder import ledger_in, settings_in
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
@@ -191,7 +191,11 @@ def _needs_no_app(environment: Mapping[str, str]) -> bool:
 
 
 def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
-    yield skip("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
+    if settings_in(data_dir(environment)).exists():
+        start = "start it with `ecos up`, or with `ecos serve --poll`"
+        yield skip("service", f"ecos is set up, and has not run yet: {start}")
+    else:
+        yield skip("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
     try:
         with opened_ledger(environment) as history:
             state = recover(history)

@@ -34,6 +34,15 @@ class Typed(io.StringIO):
         return True
 
 
+def test_doctor_says_how_to_start_what_was_set_up(run: Shell, hub: Hub) -> None:
+    run.json(*OCTO)
+
+    said = str(run("doctor", "--all"))
+
+    assert "ecos is set up, and has not run yet" in said
+    assert "`ecos scan` filled" not in said
+
+
 def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub: Hub) -> None:
     git("init")
 
