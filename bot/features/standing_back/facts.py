@@ -2,7 +2,14 @@
 
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.standing_back import RIVAL, ROW, TAKE_OVER, Rival, TakeOver
+from bot.state.feature_tables.standing_back import (
+    RIVAL,
+    ROW,
+    TAKE_OVER,
+    Rival,
+    TakeOver,
+    find_take_over,
+)
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -10,10 +17,20 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("rival-seen")
 class RivalSeen(FeatureInbound):
-    """An installation that goes before this one has commented on ``item``. ``took_over``: when it last did, or 0."""
+    """An installation that goes before this one has commented on ``item``. The rest is from its mark."""
 
     item: IssueId
     took_over: Instant
+    lot: int = 0
+
+
+@kind("take-over-found")
+class TakeOverFound(FeatureInbound):
+    """A comment on ``item`` shows a take-over by this installation that its restored ledger lacks."""
+
+    item: IssueId
+    at: Instant
+    displaced: int
 
 
 @kind("take-over-asked")
@@ -27,20 +44,24 @@ class TakeOverAsked(FeatureInbound):
 class StoodBack(Fact):
     item: IssueId
     took_over: Instant
+    lot: int = 0
 
 
 @kind("took-over")
 class TookOver(Fact):
     at: Instant
+    displaced: int = 0
 
 
 def _stand_back(branch: State, fact: StoodBack, index: Index, now: Instant) -> None:
-    RIVAL.put(branch, ROW, Rival(fact.item, fact.took_over), index)
+    RIVAL.put(branch, ROW, Rival(fact.item, fact.took_over, fact.lot), index)
 
 
 def _take_over(branch: State, fact: TookOver, index: Index, now: Instant) -> None:
+    """Waiting writes are dropped only if it stood back: otherwise no other installation has done them."""
+    since = index if ROW in RIVAL.of(branch) else find_take_over(branch).index
     RIVAL.discard(branch, ROW)
-    TAKE_OVER.put(branch, ROW, TakeOver(fact.at, index), index)
+    TAKE_OVER.put(branch, ROW, TakeOver(fact.at, since, fact.displaced), index)
 
 
 FOLDS = (Fold(StoodBack, _stand_back), Fold(TookOver, _take_over))

@@ -1,7 +1,7 @@
 """What this feature adds to the tables of the core."""
 
 from bot.features.standing_back.facts import FOLDS
-from bot.features.standing_back.rules import stand_back, take_over
+from bot.features.standing_back.rules import recognise_take_over, stand_back, take_over
 from bot.features.standing_back.texts import SENTENCES, WORDING
 from bot.features.standing_back.worker import RivalWatcher
 from bot.orchestrator.feature import Feature
@@ -12,6 +12,6 @@ STANDING_BACK = Feature(
     tables=(RIVAL, TAKE_OVER),
     wordings=(WORDING,),
     sentences=SENTENCES,
-    rules=(stand_back, take_over),
+    rules=(stand_back, recognise_take_over, take_over),
     works=(RivalWatcher,),
 )

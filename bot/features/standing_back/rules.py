@@ -1,6 +1,12 @@
 """Decides that this installation stands back, or takes over."""
 
-from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverAsked, TookOver
+from bot.features.standing_back.facts import (
+    RivalSeen,
+    StoodBack,
+    TakeOverAsked,
+    TakeOverFound,
+    TookOver,
+)
 from bot.features.standing_back.texts import TakeOverAnnounced
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -15,7 +21,17 @@ def stand_back(inbound: Inbound, situation: Situation) -> Decision:
     """Stand back, unless this installation has taken over since the other one was seen."""
     if not isinstance(inbound, RivalSeen) or inbound.took_over < find_take_over(situation.known).at:
         return NOTHING
-    return Decision((StoodBack(inbound.item, inbound.took_over),))
+    return Decision((StoodBack(inbound.item, inbound.took_over, inbound.lot),))
+
+
+def recognise_take_over(inbound: Inbound, situation: Situation) -> Decision:
+    """Go on after a take-over from before a restore, unless the other installation has taken over since."""
+    if not isinstance(inbound, TakeOverFound) or inbound.at <= find_take_over(situation.known).at:
+        return NOTHING
+    rival = find_rival(situation.known)
+    if rival is not None and rival.took_over >= inbound.at:
+        return NOTHING
+    return Decision((TookOver(inbound.at, inbound.displaced),))
 
 
 def take_over(inbound: Inbound, situation: Situation) -> Decision:
@@ -27,4 +43,6 @@ def take_over(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((answered,))
     this_second = situation.now - situation.now % 1_000  # as GitHub dates a command
     at = Instant(max(this_second, rival.took_over + 1))
-    return Decision((TookOver(at), answered), (Reply(inbound.item, (TakeOverAnnounced(),)),))
+    return Decision(
+        (TookOver(at, rival.lot), answered), (Reply(inbound.item, (TakeOverAnnounced(),)),)
+    )

@@ -1,6 +1,12 @@
 """The comment about a take-over, and the sentences of `ecos why`."""
 
-from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverAsked, TookOver
+from bot.features.standing_back.facts import (
+    RivalSeen,
+    StoodBack,
+    TakeOverAsked,
+    TakeOverFound,
+    TookOver,
+)
 from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.kind import kind
@@ -24,5 +30,11 @@ SENTENCES = (
     ),
     LogDescription(StoodBack, lambda *_: "this installation stands back"),
     LogDescription(TakeOverAsked, lambda *_: "the operator asked this installation to take over"),
+    LogDescription(
+        TakeOverFound,
+        lambda found, log: (
+            f"a comment in {log.item(found.item)} shows that this installation had taken over"
+        ),
+    ),
     LogDescription(TookOver, lambda *_: "this installation took over"),
 )

@@ -1,18 +1,25 @@
 """Checks each comment that the lookout has found, and logs it if this account wrote it."""
 
 from bot.errors import Outage
-from bot.features.standing_back.facts import RivalSeen, StoodBack, TookOver
+from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverFound, TookOver
 from bot.github import changes
 from bot.github.own.lookout import Identity, Sighting
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import sweeps
 from bot.record.payload import Decided, Received
-from bot.state.feature_tables.standing_back import STANDS_BACK, find_take_over, stands_back
+from bot.state.feature_tables.standing_back import (
+    STANDS_BACK,
+    find_rival,
+    find_take_over,
+    stands_back,
+)
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, UserId
 
 SAME_EDIT = Duration(1_000)
 """GitHub's two APIs may date one edit this far apart."""
+LOTS_PER_ENTRY = 1_000_000
+"""A lot is the index of the last entry at a start, followed by the last six digits of that entry's time."""
 
 
 class RivalWatcher(FeatureWorker):
@@ -25,12 +32,12 @@ class RivalWatcher(FeatureWorker):
         if stands_back(context.state):
             context.warn(STANDS_BACK)
         sighted = Signal(context.scheduler)
-        lookout.begin(self._draw_identity(), sighted.set)
+        lookout.begin(self._make_identity(), sighted.set)
         failures = 0
         while True:
             while not lookout.unchecked:
                 await sighted.wait()
-            sighting = next(iter(lookout.unchecked.values()))
+            sighting = max(lookout.unchecked.values(), key=lambda seen: seen.mark.rank)
             try:
                 await self._check(sighting)
             except Outage as outage:
@@ -50,27 +57,47 @@ class RivalWatcher(FeatureWorker):
             for cause, sweep in sweeps(context.state):
                 context.scheduler.start(context.propose(Received(sweep), cause))
 
-    def _draw_identity(self) -> Identity:
+    def _make_identity(self) -> Identity:
         context = self._context
         first = context.history.entry(Index(1))
         return Identity(
             took_over=lambda: find_take_over(context.state).at,
-            lot=int.from_bytes(self._around.salt()[-4:]),
+            displaced=lambda: find_take_over(context.state).displaced,
+            has_started=lambda lot: self._compute_lot(Index(lot // LOTS_PER_ENTRY)) == lot,
+            lot=self._compute_lot(context.state.applied) or 0,
             founded=first.entry.recorded_at if first else Instant(0),
         )
+
+    def _compute_lot(self, index: Index) -> int | None:
+        """Name a start so that only the ledgers that have it can tell: copies differ from their first start on."""
+        found = self._context.history.entry(index) if index else None
+        if found is None:
+            return None
+        return index * LOTS_PER_ENTRY + found.entry.recorded_at % LOTS_PER_ENTRY
 
     async def _check(self, sighting: Sighting) -> None:
         """Raises Outage."""
         context = self._context
         home = context.state.meant(sighting.item.repo)
-        if home is None or home.installation is None or stands_back(context.state):
+        if home is None or home.installation is None:
+            return
+        item, mark = IssueId(home.snapshot.id, sighting.item.number), sighting.mark
+        news: TakeOverFound | RivalSeen
+        if context.lookout.is_forgotten_take_over(mark):
+            news = TakeOverFound(item, mark.took_over, mark.displaced)
+        elif context.lookout.must_give_way(mark) and self._is_new_rival(mark.took_over):
+            news = RivalSeen(item, mark.took_over, mark.lot)
+        else:
             return
         if await self._find_last_writer(sighting, home.installation) != sighting.account:
             return
-        item = IssueId(home.snapshot.id, sighting.item.number)
         cause = f"rival:{context.state.applied}"
-        await context.propose(Received(RivalSeen(item, sighting.mark.took_over)), cause)
+        await context.propose(Received(news), cause)
         await context.decided(cause)
+
+    def _is_new_rival(self, took_over: Instant) -> bool:
+        rival = find_rival(self._context.state)
+        return rival is None or rival.took_over < took_over
 
     async def _find_last_writer(self, sighting: Sighting, access: InstallationId) -> UserId | None:
         """Ask who wrote the text that was seen: collaborators can edit anybody's comments. Raises Outage."""

@@ -1,4 +1,4 @@
-"""Marks the comments of this installation, and collects those whose mark says that another one should go on."""
+"""Marks the comments of this installation, and collects those whose mark may change which installation goes on."""
 
 from collections.abc import Callable
 
@@ -25,9 +25,14 @@ class Sighting:
 
 @dataclass(frozen=True, slots=True)
 class Identity:
-    """The parts of this installation's mark that do not come from GitHub. ``took_over`` returns the present value."""
+    """The parts of this installation's mark that do not come from GitHub. The functions return present values.
+
+    ``has_started``: whether this ledger has the start with a given lot.
+    """
 
     took_over: Callable[[], Instant]
+    displaced: Callable[[], int]
+    has_started: Callable[[int], bool]
     lot: int
     founded: Instant
 
@@ -59,12 +64,42 @@ class Lookout:
         own = self._identity
         if own is None or not self._started:
             return None
-        return WriterMark(own.took_over(), self._started, own.lot, own.founded, self._date)
+        return WriterMark(
+            own.took_over(), self._started, own.lot, own.founded, self._date, own.displaced()
+        )
+
+    def must_give_way(self, other: WriterMark) -> bool:
+        """A comment from before this start may be this ledger's own, or that of one which has ended.
+
+        It counts only if another ledger took over from this one meanwhile.
+        """
+        own = self.make_mark()
+        if own is None or other.rank <= own.rank:
+            return False
+        if other.sent > own.started:
+            return True
+        if other.founded != own.founded:
+            return other.took_over > own.founded
+        return other.took_over > own.took_over and self._was_displaced(other)
+
+    def is_forgotten_take_over(self, other: WriterMark) -> bool:
+        """Tell whether this installation wrote ``other`` after a take-over that its restored ledger lacks."""
+        own = self.make_mark()
+        if own is None or other.founded != own.founded:
+            return False
+        return other.took_over > own.took_over and not self.must_give_way(other)
+
+    def _was_displaced(self, other: WriterMark) -> bool:
+        """A copied ledger has the starts from before the copy too, so the later one of those that it has counts."""
+        own = self._identity
+        lots = (other.lot, other.displaced)
+        known = [lot for lot in lots if own is not None and own.has_started(lot)]
+        return max(known, default=None) == other.displaced
 
     def see(self, sighting: Sighting) -> None:
-        own = self.make_mark()
         is_new = self._checked.get(sighting.node) != sighting
-        if own is not None and is_new and _must_give_way(own, sighting.mark):
+        mark = sighting.mark
+        if is_new and (self.must_give_way(mark) or self.is_forgotten_take_over(mark)):
             self.unchecked[sighting.node] = sighting
             self._notify()
 
@@ -73,14 +108,3 @@ class Lookout:
         self._checked[sighting.node] = sighting
         if self.unchecked.get(sighting.node) == sighting:
             del self.unchecked[sighting.node]
-
-
-def _must_give_way(own: WriterMark, other: WriterMark) -> bool:
-    """A comment from before this start may be this ledger's own, or that of one which has ended.
-
-    It counts only if another ledger took over from this one meanwhile.
-    """
-    if other.rank <= own.rank:
-        return False
-    was_taken_over = other.founded != own.founded and other.took_over > own.founded
-    return other.sent > own.started or was_taken_over

@@ -12,14 +12,15 @@ from bot.vocabulary import Instant, RepoName
 
 WRITER_SIGN = "ecos:writer "
 """A text without it has no mark."""
-_MARK = re.compile(rf"\n\n<!-- {WRITER_SIGN}((?:[0-9]{{1,15}} ){{5}})([0-9a-f]{{20}}) -->\s*\Z")
+_MARK = re.compile(rf"\n\n<!-- {WRITER_SIGN}((?:[0-9]{{1,15}} ){{6}})([0-9a-f]{{20}}) -->\s*\Z")
 
 
 @dataclass(frozen=True, slots=True)
 class WriterMark:
     """``took_over``: when the installation last did, or 0. ``founded``: when its ledger began.
 
-    ``started`` and ``sent`` are by GitHub's clock. ``lot`` is drawn at each start.
+    ``started`` and ``sent`` are by GitHub's clock. ``lot`` names this start, and ``displaced`` the start of the
+    other installation from which it took over.
     """
 
     took_over: Instant
@@ -27,6 +28,7 @@ class WriterMark:
     lot: int
     founded: Instant
     sent: Instant
+    displaced: int = 0
 
     @property
     def rank(self) -> tuple[Instant, Instant, int]:
@@ -36,7 +38,8 @@ class WriterMark:
 
 def add_writer_mark(text: str, mark: WriterMark, repo: RepoName) -> str:
     """Return ``text`` as it is posted in ``repo``."""
-    numbers = f"{mark.took_over} {mark.started} {mark.lot} {mark.founded} {mark.sent} "
+    fields = mark.took_over, mark.started, mark.lot, mark.founded, mark.sent, mark.displaced
+    numbers = "".join(f"{number} " for number in fields)
     return f"{text}\n\n<!-- {WRITER_SIGN}{numbers}{_compute_check(text, numbers, repo)} -->"
 
 
@@ -52,8 +55,10 @@ def read_writer_mark(body: str, repo: RepoName) -> WriterMark | None:
     numbers, check = match.groups()
     if check != _compute_check(body[: match.start()], numbers, repo):
         return None
-    took_over, started, lot, founded, sent = map(int, numbers.split())
-    return WriterMark(Instant(took_over), Instant(started), lot, Instant(founded), Instant(sent))
+    took_over, started, lot, founded, sent, displaced = map(int, numbers.split())
+    return WriterMark(
+        Instant(took_over), Instant(started), lot, Instant(founded), Instant(sent), displaced
+    )
 
 
 def _compute_check(text: str, numbers: str, repo: RepoName) -> str:

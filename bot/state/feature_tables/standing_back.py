@@ -15,16 +15,20 @@ ROW = "installation"
 
 @dataclass(frozen=True, slots=True)
 class Rival:
-    """The installation that goes on: where it was seen, and when it had taken over, or 0."""
+    """The installation that goes on: where it was seen, when it had taken over, or 0, and the lot of its start."""
 
     item: IssueId
     took_over: Instant
+    lot: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class TakeOver:
+    """``displaced``: the lot of the installation from which it took over."""
+
     at: Instant
     index: Index
+    displaced: int = 0
 
 
 RIVAL = FeatureTable("rival", str, Rival, whole=True)

@@ -36,7 +36,8 @@ class Installation(PollingHarness):
         self.history.write(Change(vote=first.history.vote(), slots=slots, commit_to=head))
         if first.own_writes is not None:
             self.own_writes = Database(None, SCHEMA)
-            for table in ("secret", "users", "accepted", "texts", "deeds"):
+            tables = first.own_writes.run("SELECT name FROM sqlite_master WHERE type = 'table'")
+            for (table,) in tables:
                 for row in first.own_writes.run(f"SELECT * FROM {table}"):
                     marks = ", ".join("?" * len(row))
                     self.own_writes.run(f"INSERT INTO {table} VALUES ({marks})", *row)

@@ -8,14 +8,16 @@ from bot.features.claims.tools.arguments import Claim
 from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import write_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
+from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, Polling
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import Ending
 from bot.record.payload import Received
 from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
 from bot.vocabulary import DAY, RepoName
 from tests.dashboard.visitor import Visitor
+from tests.features.claims.group import GroupHarness
 from tests.features.claims.runs.crew import RunHarness
-from tests.features.polling.harness import PollingHarness
+from tests.features.polling.harness import ROUND, PollingHarness
 from tests.features.standing_back.harness import (
     Installation,
     list_writers,
@@ -23,6 +25,7 @@ from tests.features.standing_back.harness import (
     take_over,
 )
 from tests.replica.harness import ECOSYSTEM, policy, seeded_store
+from tests.replica.virtual import Course
 
 WAZAA = RepoName("gerivdb", "WAZAA")
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
@@ -113,9 +116,9 @@ def test_a_restart_while_both_write_leaves_one(user, copied, seconds, restarted)
 
 
 @long
-@pytest.mark.parametrize("user", ["anna", None])
-def test_one_that_was_off_at_a_take_over_stands_back_at_its_start(user):
-    first, second = start_two(user, copied=False)
+@pytest.mark.parametrize(("user", "copied"), KINDS)
+def test_one_that_was_off_at_a_take_over_stands_back_at_its_start(user, copied):
+    first, second = start_two(user, copied)
     take_over(first)
     run_together(first)
     assert count_answers(first) == 1
@@ -155,6 +158,49 @@ def test_a_restore_from_before_its_own_take_over_is_no_conflict():
     first.restore(backup, first.own_writes)
 
     assert list_writers(first, second) == [first]
+
+
+@long
+@pytest.mark.parametrize("copied", [False, True], ids=["new folder", "copy"])
+def test_a_restore_from_before_several_take_overs_goes_on_as_the_last_one_says(copied):
+    first, second = start_two("anna", copied)
+    backup = first.history.head().index
+    for installation in (first, second, first):
+        take_over(installation)
+        run_together(first, second)
+
+    first.restore(backup, first.own_writes)
+    run_together(first, second)
+
+    assert list_writers(first, second) == [first]
+    assert count_answers(first, second) == 1
+
+
+@long
+def test_a_change_of_leader_is_no_conflict():
+    group = GroupHarness(course=Course(limits=Limits(polling=Polling())))
+    for answers in (1, 2, 3):
+        group.say("anna", CHORE, "/ecos status")
+        group.wait(ROUND).flow()
+        assert len(group.said(CHORE)) == answers
+        group.die()
+
+    assert not stands_back(group.wait(ROUND).flow().state)
+
+
+@long
+def test_a_webhook_shows_the_other_installation():
+    """Both poll only once an hour."""
+    harness = PollingHarness().restart(None, SLOW_POLLING)
+    other = Installation(harness)
+    run_together(harness, other)
+    receive_there, receive_here = other.receive, harness.receive
+    harness.receive = other.receive = lambda hook: (receive_here(hook), receive_there(hook))
+    assert list_writers(harness, other) == [harness, other]
+
+    count_answers(harness, other)
+
+    assert list_writers(harness, other) == [other]
 
 
 @long
