@@ -25,6 +25,7 @@ from bot.orchestrator.inputs.text_limits import FEWEST_TARGETS
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import broken, raised_at
+from bot.orchestrator.runtime.scheduler import Signal
 from bot.record.entry import ENTRY_LIMIT
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.listed import PageListed
@@ -117,9 +118,9 @@ class DecisionWorker:
         self._turns = CauseQueue(context.scheduler, context.limits.gathering, surveying.blocks)
         self._lanes: dict[Hashable, deque[str]] = {}
         self._joined: set[str] = set()
-        self._last_late: dict[RepoId, str] = {}
-        self._follows: dict[str, str] = {}
-        """The cause of a late command → that of the one before it in its repository."""
+        self._last_late: dict[RepoId, Signal] = {}
+        self._late_turns: dict[str, tuple[Signal | None, Signal]] = {}
+        """The cause of a late command → the end of the turn before it in its repository, and the end of its own."""
         surveying.opened = self._turns.look
         waiting = context.state.waiting
         for cause in sorted(waiting, key=lambda cause: waiting[cause].received):
@@ -154,21 +155,24 @@ class DecisionWorker:
         if "/ecos" not in (context.words(inbound.comment.body) or "").casefold():
             return
         repo = inbound.item.id.repo
-        if repo in self._last_late:
-            self._follows[cause] = self._last_late[repo]
-        self._last_late[repo] = cause
+        ended = Signal(context.scheduler)
+        self._late_turns[cause] = self._last_late.get(repo), ended
+        self._last_late[repo] = ended
 
     async def _in_order(self, lane: Hashable) -> None:
         context, causes = self._context, self._lanes[lane]
         while causes:
             cause = causes[0]
-            if cause in self._follows:
-                await context.decided(self._follows.pop(cause))
+            previous_ended, ended = self._late_turns.pop(cause, (None, None))
+            if previous_ended is not None:
+                await previous_ended.wait()
             while before := self._waits(cause):
                 await self._decide(cause)
                 if context.state.waiting.get(cause) is before:  # nothing about it was logged
                     await self._sleep(context.limits.first_retry)
             self._joined.remove(causes.popleft())
+            if ended is not None:
+                ended.set()
         del self._lanes[lane]
 
     def _waits(self, cause: str) -> Waiting | None:

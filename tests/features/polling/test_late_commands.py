@@ -8,8 +8,9 @@ import pytest
 from bot.features.polling import webhooks
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.orchestrator.decide import late_lookups
 from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Received
+from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.waivers import WAIVED
 from bot.vocabulary import DAY, FOREVER, HOUR, Language
@@ -297,4 +298,16 @@ def test_a_clock_that_is_ahead_makes_no_command_too_old():
     laptop.say("anna", CHORE, LINK)
     laptop.wait(ROUND)
 
+    assert BLOCKED in laptop.links()
+
+
+def test_a_late_command_that_was_parked_runs_when_it_is_retried():
+    laptop = Laptop()
+    laptop.leave().write(CHORE, LINK)
+    with patch.object(late_lookups, "_find_changes", side_effect=KeyError):
+        laptop.catch_up()
+    (cause,) = laptop.state.waiting
+
+    laptop.propose(Unparked(cause, ParkedChoice.RETRY, "anna"), cause)
+    laptop.wait(ROUND)
     assert BLOCKED in laptop.links()
