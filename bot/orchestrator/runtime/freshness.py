@@ -12,8 +12,9 @@ from bot.log.port import Fence
 from bot.orchestrator.runtime.contact import Contact
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.scheduler import Scheduler
+from bot.state.imports import progress
 from bot.state.model import State
-from bot.vocabulary import Duration, Instant, RepoId, Term
+from bot.vocabulary import Duration, Index, Instant, RepoId, Term
 
 PATIENCE = Duration(200_000)
 """How long roll-ups wait for polling, and how long a repository may fail before nobody waits for it any more."""
@@ -30,11 +31,24 @@ class Staleness:
 
 @dataclass(frozen=True, slots=True)
 class LeaderReport:
-    """What the leader of ``term`` tells the other members of a group: why repositories are stale."""
+    """What the leader of ``term`` tells the other members of a group: why repositories are stale.
+
+    ``partly_imported``: those whose import has read all that GitHub shows.
+    """
 
     term: Term | None = None
     reasons: tuple[tuple[RepoId, str], ...] = ()
     lasting: tuple[RepoId, ...] = ()
+    partly_imported: tuple[RepoId, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class _ImportFailure:
+    """The import that entry ``began`` started has been failing ``since`` then."""
+
+    began: Index
+    since: Instant
+    why: str
 
 
 class Surroundings(Protocol):
@@ -67,6 +81,8 @@ class Freshness:
         self.trouble: str | None = None
         self.is_exempt = False
         self._of_leader = LeaderReport()
+        self._partly_imported: dict[RepoId, Index] = {}
+        self._import_failures: dict[RepoId, _ImportFailure] = {}
         self._context = context
         self._machine = machine
         self._machine_ahead: int | None = None
@@ -88,8 +104,9 @@ class Freshness:
         context, contact = self._context, self._context.contact
         if self.is_exempt or not can_change(repo, context.state):
             return None
-        if repo in context.state.imports:
-            return "being imported"
+        if self._awaits_import(repo):
+            failure = self._find_import_failure(repo)
+            return f"being imported: {failure.why}" if failure else "being imported"
         if context.fence is None:
             is_current = self._of_leader.term == context.state.term
             return dict(self._of_leader.reasons).get(repo) if is_current else UNREAD
@@ -159,6 +176,16 @@ class Freshness:
         """Note that GitHub does not list ``repo``. If it returns, it is stale until it is read again."""
         self._read.discard(repo)
 
+    def note_partly_imported(self, repo: RepoId, began: Index) -> None:
+        """Note that an import has read all that GitHub shows. It stays open for the other lists, but no work waits."""
+        self._partly_imported[repo] = began
+        self.announce()
+
+    def note_import_failed(self, repo: RepoId, began: Index, why: str) -> None:
+        earlier = self._find_import_failure(repo)
+        since = earlier.since if earlier else self._context.now
+        self._import_failures[repo] = _ImportFailure(began, since, why)
+
     def note_decisions(self) -> None:
         """Forget the changes that are decided or parked by now."""
         waiting = self._context.state.waiting
@@ -173,7 +200,8 @@ class Freshness:
         state = self._context.state
         reasons = tuple((repo, why) for repo in state.repositories if (why := self.why_stale(repo)))
         lasting = tuple(repo for repo, _ in reasons if self._keeps_failing(repo))
-        return LeaderReport(state.term, reasons, lasting)
+        partly_imported = tuple(repo for repo in state.imports if not self._awaits_import(repo))
+        return LeaderReport(state.term, reasons, lasting, partly_imported)
 
     def hear_leader(self, report: LeaderReport) -> None:
         if report != self._of_leader:
@@ -202,11 +230,31 @@ class Freshness:
             context.since = now
             context.scheduler.soon(context.recorded)
 
+    def _awaits_import(self, repo: RepoId) -> bool:
+        began = self._context.state.imports.get(repo)
+        if began is None:
+            return False
+        if self._context.fence is None:
+            return repo not in self._of_leader.partly_imported
+        return self._partly_imported.get(repo) != began
+
+    def _find_import_failure(self, repo: RepoId) -> _ImportFailure | None:
+        """Find why the present import failed, unless it has read a page since."""
+        state, failure = self._context.state, self._import_failures.get(repo)
+        if failure is None or failure.began != state.imports.get(repo):
+            return None
+        read = progress(state, repo)
+        return None if read is not None and read.at > failure.since else failure
+
     def _keeps_failing(self, repo: RepoId) -> bool:
         contact = self._context.contact
         if self._context.fence is None:
             return repo in self._of_leader.lasting
-        if contact.offline or not contact.polls or repo not in contact.failing:
+        if contact.offline:
+            return False
+        if self._awaits_import(repo) and (failure := self._find_import_failure(repo)):
+            return self._context.now >= max(self.since, failure.since) + PATIENCE
+        if not contact.polls or repo not in contact.failing:
             return False
         last_read = contact.polled().get(repo, Instant(0))
         return self._context.now >= max(self.since, last_read) + PATIENCE

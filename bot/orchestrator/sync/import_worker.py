@@ -79,7 +79,7 @@ class _Work:
         self.moved = context.now
 
     async def run(self) -> bool:
-        """List the items, or do the rest if they are listed. Returns whether nothing is left to do now."""
+        """List the items, or do the rest if they are listed. Returns whether it came to its end."""
         importer, lists = self._importer, self.progress.lists
         try:
             await self.turn()
@@ -90,7 +90,7 @@ class _Work:
             await importer.resolve()
             await importer.end()
         except _Unwanted:
-            pass
+            return False  # It goes on if its repository was only out of reach.
         finally:
             self.of.around.rights.pop(self.of.repo, None)
         return True
@@ -161,20 +161,26 @@ class ImportWorker:
 
     async def _import_all(self, installation: InstallationId, work: _Work | None) -> None:
         """Import one repository after another."""
+        freshness = self.context.freshness
         while work is not None:
+            repo, began = work.of.repo, work.of.since
             try:
                 ended = await work.run()
             except Outage as outage:
                 del self._works[installation]
-                await self._pause(work.of.repo, work.progress, str(outage))
+                freshness.note_import_failed(repo, began, str(outage))
+                await self._pause(repo, work.progress, str(outage))
             except Exception as error:  # noqa: BLE001 whatever it is, the other imports go on
                 del self._works[installation]
-                park(self.context, error, "importing", repo=work.of.repo)
+                park(self.context, error, "importing", repo=repo)
+                freshness.note_import_failed(repo, began, "a bug in ecos, see `ecos parked`")
                 work.progress.again = NEVER
             else:
                 del self._works[installation]
                 if ended:
-                    self._ended(work.of.repo, work.progress)
+                    self._ended(repo, work.progress)
+                if ended and work.progress.lists.unread:
+                    freshness.note_partly_imported(repo, began)
             work = self._next(installation)
             self._moved()
         self._homes.remove(installation)

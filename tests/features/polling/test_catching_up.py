@@ -190,3 +190,31 @@ def test_a_follower_gives_out_nothing_until_its_leader_has_caught_up():
 
     group.wait(MINUTE)
     assert group.result(group.begin_at(1, "ada", Claim("WAZAA#31")))["ok"]
+
+
+class Importing(Laptop):
+    """It gets webhooks, and does not wait for the end of its imports."""
+
+    def __init__(self):
+        super().__init__(token=None, polls=False)
+
+    def flow(self, until=None):
+        return self.wait(MINUTE)
+
+
+def test_work_goes_on_if_github_refuses_a_list_of_the_import():
+    with failing(Answer(404, {}, {"message": "Not Found"}), "/WAZAA/pulls/comments"):
+        laptop = Importing()
+        assert laptop.id(laptop.issue).repo in laptop.state.imports
+        assert laptop.next().job
+
+
+@pytest.mark.long
+def test_nobody_waits_for_an_import_that_keeps_failing():
+    with failing(BROKEN, "/WAZAA/pulls/comments"):
+        laptop = Importing()
+        given_up = laptop.wait(4 * MINUTE).next()
+        assert (given_up.job, given_up.reason, given_up.more) == (None, "stale", False)
+        assert "502" in given_up.message
+
+    assert laptop.wait(20 * MINUTE).next().job
