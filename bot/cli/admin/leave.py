@@ -23,6 +23,7 @@ from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.leaving import DeleteReplies, ThreadLeft
 from bot.state.feature_tables.adoption import has_left
+from bot.state.feature_tables.standing_back import require_writer
 from bot.state.model import State
 from bot.state.reach import awaits_return, is_set_aside
 from bot.vocabulary import IssueId
@@ -115,6 +116,7 @@ def leave_command(environment: Mapping[str, str], yes: bool) -> int:
         show("\n".join(_preview(ledger)))
         if found or not ledger.stopped:
             address(environment)  # fail before the question if no bot runs
+            require_writer(ledger.state)
             if not yes:
                 confirm("Remove this, and stop ecos from writing by itself?", "removed")
             _remove(ledger)

@@ -1,5 +1,6 @@
 """Whether this installation leaves GitHub to another one. ``features/standing_back`` writes these tables."""
 
+from bot.errors import UserMistake
 from bot.frozen import dataclass
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -41,6 +42,12 @@ def find_rival(state: State) -> Rival | None:
 
 def stands_back(state: State) -> bool:
     return find_rival(state) is not None
+
+
+def require_writer(state: State) -> None:
+    """Raise UserMistake if this installation stands back."""
+    if stands_back(state):
+        raise UserMistake(STANDS_BACK)
 
 
 def find_take_over(state: State) -> TakeOver:

@@ -4,7 +4,7 @@ import pytest
 
 from bot.errors import UserMistake
 from bot.features.awareness.needs import describe, list_needs
-from bot.features.claims.tools.arguments import Claim
+from bot.features.claims.tools.arguments import Ask, Claim, Discovered, Done
 from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import write_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
@@ -262,3 +262,14 @@ def test_agents_stop_and_get_no_work_and_the_dashboard_says_why():
     with pytest.raises(UserMistake, match="ecos takeover"):
         harness.call("ada", Claim("gerivdb/WAZAA#31"))
     assert "<code>ecos takeover</code>" in Visitor(harness).html("/")
+
+
+def test_an_agent_is_promised_no_write_that_will_not_happen():
+    harness = RunHarness()
+    token = harness.call("ada", Claim(harness.issue))["token"]
+    harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
+    harness.settle()
+
+    for call in (Done(harness.issue, token), Ask(harness.issue, "Which?"), Discovered("A fault")):
+        with pytest.raises(UserMistake, match="ecos takeover"):
+            harness.call("ada", call)

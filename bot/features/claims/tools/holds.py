@@ -24,6 +24,7 @@ from bot.record.text import Text
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.holds import QUESTIONS, open_question
 from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.standing_back import require_writer
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, Language, Permission, Relation
 from bot.work.endings import ending
@@ -64,6 +65,7 @@ class HoldTools:
         self, caller: Caller, item: IssueId, token: int | None, words: str, *, not_planned: bool
     ) -> Outcome:
         """Post a question, or the proposal to drop ``item``."""
+        require_writer(caller.state)
         _check_question(caller, item, words)
         named = {login.casefold(): login for login in _MENTION.findall(words)}
         notified = await _with_rights(caller, [*named.values()][:MOST_NOTIFIED], item)

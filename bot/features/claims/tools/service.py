@@ -42,7 +42,7 @@ from bot.messaging.tokens import Grants
 from bot.state.feature_tables.claims import TERMINAL, Claim, closed_instead, deciding_pull
 from bot.state.feature_tables.holds import excess_releases, last_question
 from bot.state.feature_tables.repairs import causes, flaws
-from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
+from bot.state.feature_tables.standing_back import require_writer
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import Selection
@@ -126,8 +126,7 @@ class ClaimTools:
     async def _take(
         self, caller: Caller, item: IssueId, lasting: Duration | None, token: Index | None = None
     ) -> Outcome | WorkRefused:
-        if stands_back(caller.state):
-            raise UserMistake(STANDS_BACK)
+        require_writer(caller.state)
         others = [one for one, claim in caller.claims().items() if claim.until]
         of_agent = claims_of(caller.holder.agent, caller.state).values()
         if caller.holder != TERMINAL and sum(bool(one.until) for one in of_agent) >= MOST_CLAIMS:
@@ -183,8 +182,10 @@ class ClaimTools:
                     "to say that it is not planned, give a note with the reason, and no pull request"
                 )
             return await self.holds.post(caller, item, asked.token, note, not_planned=True)
-        if not asked.pull_request and (refused := await self._refuse_if_stale(caller, item)):
-            return refused
+        if not asked.pull_request:
+            if refused := await self._refuse_if_stale(caller, item):
+                return refused
+            require_writer(caller.state)
         pull = pull_for(caller, item, asked.pull_request)
         unposted = why_unposted(caller, note, item.repo) if note else None
         posted = bool(note) and unposted is None
@@ -204,6 +205,7 @@ class ClaimTools:
         return outcome
 
     async def discovered(self, caller: Caller, asked: tools.Discovered) -> Outcome:
+        require_writer(caller.state)
         item = found_at(caller, asked)
         title = checked("title", " ".join(asked.title.split()))
         placement, body = await placement_of(caller, item, asked), asked.body.strip()
