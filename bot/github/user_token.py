@@ -101,7 +101,10 @@ class AsUser:
         return Answer(200, body=[_installation(account) for account in known.values()])
 
     async def _accept(self) -> NoAnswer | None:
-        """Accept the token, unless it reaches no repository at all while ecos serves some. Returns why not."""
+        """Accept the token, unless it reaches no repository at all while ecos serves some.
+
+        Returns why not. That names no repository, since agents read it too.
+        """
         try:
             is_useless = bool(self._served(self._accounts)) and not await self._reaches_any()
         except Outage as outage:
@@ -110,8 +113,8 @@ class AsUser:
         if self._accepted:
             return None
         return NoAnswer(
-            f"the token of {self.login} {REFUSED}, since it may not push to {min(self._served(self._accounts))} or "
-            "any other repository: restart with another token, or name those that are gone under `select: exclude`",
+            f"the token of {self.login} {REFUSED}, since it may not push to any repository that ecos serves: "
+            "restart with another token, or name those that are gone under `select: exclude`",
             sent=False,
         )
 

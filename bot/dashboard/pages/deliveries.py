@@ -30,7 +30,9 @@ LINES = 100
 
 
 def reads_all(viewer: Viewer, parts: Parts) -> bool:
-    return all(map(parts.state.is_out_of_reach, set(parts.state.repositories) - viewer.sees))
+    """Whether the viewer sees every repository, or would if none were out of reach."""
+    would_see = viewer.audience.state.with_out_of_reach().repositories
+    return all(repo in would_see for repo in parts.state.repositories)
 
 
 def may_open(cause: str, viewer: Viewer, parts: Parts) -> bool:

@@ -19,6 +19,7 @@ from bot.state.reach import KEPT
 from bot.vocabulary import DAY, HOUR, RepoName
 from bot.work.reasons import Status
 from bot.work.status import for_readers
+from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import policy, seeded_store
@@ -255,3 +256,69 @@ def test_a_personal_account_keeps_the_readers_and_the_settings_of_the_repository
     assert (laptop.state.repositories[vault].readers, laptop.state.files) == (readers, files)
     assert (laptop.status(CHORE), laptop.labels(CHORE)) == (Status.BLOCKED, ["blocked"])
     assert laptop.warnings == []
+
+
+def test_the_refusal_of_a_token_names_no_private_repository_to_an_agent(monkeypatch):
+    laptop = Laptop(monkeypatch, STORY.replace("gerivdb/Site", "gerivdb/Web"))
+    laptop.token = empty
+    laptop.wait(HOUR // 12)
+
+    listed = laptop.call("ada", Context("Web#1"))
+    assert "refused" in listed["stale"]
+    assert "Vault" not in listed["stale"]
+
+
+@pytest.mark.long
+def test_an_operator_who_could_not_read_it_gets_no_details_while_it_is_hidden(monkeypatch):
+    laptop = Laptop(monkeypatch, trust=[]).start_with(narrow)
+
+    assert not Visitor(laptop, "anna").json("/deliveries")["detailed"]
+
+
+@pytest.mark.long
+def test_an_import_that_its_absence_interrupted_goes_on_when_it_returns(monkeypatch):
+    laptop = Laptop(monkeypatch)
+    vault = laptop.id(KEYS).repo
+
+    async def narrowing(call, send):
+        if "/Vault/issues" in call.path:
+            laptop.token = narrow
+            while not laptop.state.is_out_of_reach(vault):
+                await laptop.replica._context.scheduler.sleep_until(laptop.now + 1_000)
+        return await send()
+
+    laptop.token = narrowing
+    monkeypatch.setattr(laptop, "catch_up", lambda: laptop.wait(HOUR // 12))
+    laptop.restore(0, None)
+    assert laptop.state.is_out_of_reach(vault)
+    assert vault in laptop.state.imports
+
+    laptop.token = wide
+    assert not laptop.catch_up().state.imports
+
+
+@pytest.mark.long
+def test_a_text_that_named_it_meanwhile_counts_when_it_returns(monkeypatch):
+    laptop = Laptop(monkeypatch).start_with(narrow)
+    laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
+    assert laptop.catch_up().status(OTHER) is Status.BLOCKED
+
+    laptop.start_with(wide).catch_up()
+    assert (OTHER, "depends-on", LOCKS) in laptop.links()
+    laptop.act(acts.CloseIssue("tom", VAULT, 8))
+    assert (laptop.catch_up().status(OTHER), laptop.labels(OTHER)) == (Status.READY, [])
+
+
+@pytest.mark.long
+def test_a_split_that_is_recognised_meanwhile_keeps_its_blocker_there(monkeypatch):
+    laptop = Laptop(monkeypatch)
+    laptop.rewrite("anna", PLAN, f"- [ ] Write the guide (requires {LOCKS})\n- [ ] Film it\n")
+    backup = laptop.catch_up().start_with(narrow).state.applied
+    laptop.start_with(wide).say("anna", PLAN, "/ecos split")
+    laptop.catch_up().say("anna", PLAN, "/ecos approve")
+    links = laptop.catch_up().links()
+    assert ("WAZAA#33", "depends-on", LOCKS) in links
+
+    laptop.token = narrow
+    laptop.restore(backup, laptop.own_writes).catch_up()
+    assert laptop.start_with(wide).catch_up().links() == links

@@ -123,7 +123,7 @@ def test_the_token_of_an_account_that_may_not_push_loses_and_writes_nothing() ->
     harness.die()
     harness.wait(10 * 60_000)
     (warning,) = harness.warnings
-    assert "the token of rita is refused, since it may not push to gerivdb/DevTools or" in warning
+    assert "the token of rita is refused, since it may not push to any repository" in warning
     assert {request.method for request in harness.requests(since)} == {"GET"}
     assert len(harness.state.items) == items
     assert set(CLAIMS.of(harness.restart("anna").state)) == set(claims) != set()

@@ -23,7 +23,7 @@ from bot.record.payload import Decided, Received
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.keys import item_key
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_know_in_reach
 from bot.vocabulary import IssueId, Permission, Relation, TextId
 from bot.work.endings import is_dropped
 
@@ -120,7 +120,7 @@ def link_found_part(inbound: Inbound, situation: Situation) -> Decision:
         LinkDeclared(link, Origin(part), by, situation.now)
         for link in (Link(part, Relation.PART_OF, plan), *blockers)
         if link.target != part and link.target.repo in state.repositories
-        if may_know(state, link.target.repo, part.repo)
+        if may_know_in_reach(state, link.target.repo, part.repo)
     )
     return Decision((*declared, PartRecognised(plan, part, inbound.text, inbound.lines)))
 
