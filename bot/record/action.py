@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NewType
 
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.vocabulary import CommentId, Instant, IssueId, TextId
+from bot.vocabulary import CommentId, Instant, IssueId, RepoId, TextId
 
 ActionId = NewType("ActionId", str)
 
@@ -42,6 +42,11 @@ class Action:
     def threads(self) -> tuple[IssueId, ...]:
         """The items in whose threads the action is visible."""
         return (self.item,)
+
+    @property
+    def repositories(self) -> tuple[RepoId, ...]:
+        """The repositories that the action needs."""
+        return tuple(item.repo for item in (self.item, *self.threads))
 
 
 class Desired(Action):

@@ -42,8 +42,7 @@ def list_deadlines(state: State) -> dict[RepoId, Instant]:
 
 def is_set_aside(pending: Pending, state: State) -> bool:
     """Whether the action writes in a repository that is out of reach, or on a relation with one."""
-    items = (pending.action.item, *pending.action.threads)
-    return any(state.is_out_of_reach(item.repo) for item in items)
+    return any(map(state.is_out_of_reach, pending.action.repositories))
 
 
 def awaits_return(waiting: Waiting, state: State) -> bool:

@@ -62,6 +62,10 @@ class FileIssue(Action):
     def repo(self) -> RepoId:
         return self.placement.repo if self.placement else self.item.repo
 
+    @property
+    def repositories(self) -> tuple[RepoId, ...]:
+        return self.item.repo, self.repo
+
 
 def left(by: Holder, state: State, now: Instant) -> int:
     return BUDGET - sum(abs(now - at) < DAY for at in FILED.of(state).get(by.agent, ()))

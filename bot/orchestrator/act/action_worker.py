@@ -270,7 +270,7 @@ def _may_have_moved(end: End, pending: Pending, context: Context) -> TypeGuard[G
         return False
     if not context.as_user:
         return isinstance(pending.action, Reply) and not pending.postponed
-    is_failing = pending.action.item.repo in context.contact.failing
+    is_failing = any(repo in context.contact.failing for repo in pending.action.repositories)
     return not pending.postponed or is_failing or is_set_aside(pending, context.state)
 
 

@@ -7,7 +7,7 @@ import pytest
 from bot.cli.checkup.reach import check_reach
 from bot.dashboard.view import seen_by
 from bot.errors import UserMistake
-from bot.features.claims.tools.arguments import Claim, Context, Note
+from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
 from bot.features.sessions.yjs.store import Store
 from bot.github.port import Answer
 from bot.lab.sandbox import acts
@@ -322,3 +322,24 @@ def test_a_split_that_is_recognised_meanwhile_keeps_its_blocker_there(monkeypatc
     laptop.token = narrow
     laptop.restore(backup, laptop.own_writes).catch_up()
     assert laptop.start_with(wide).catch_up().links() == links
+
+
+@pytest.mark.long
+def test_an_issue_that_waits_to_be_filed_there_is_filed_when_it_returns(monkeypatch):
+    laptop = Laptop(monkeypatch)
+    laptop.call("ada", Claim(OTHER))
+    issues = len(laptop.catch_up().world.store.issues)
+
+    async def narrowing(call, send):
+        if call.writes and "/Vault" in call.path:
+            laptop.token = narrow
+            return NOT_FOUND
+        return await send()
+
+    laptop.token = narrowing
+    laptop.call("ada", Discovered("A rusty lock", repository="Vault"))
+    laptop.wait(HOUR // 2)
+    assert laptop.state.is_out_of_reach(laptop.id(LOCKS).repo)
+
+    laptop.start_with(wide).catch_up()
+    assert len(laptop.world.store.issues) == issues + 1

@@ -57,6 +57,10 @@ class FilePart(Action):
     key: str
     repo: RepoId
 
+    @property
+    def repositories(self) -> tuple[RepoId, ...]:
+        return self.item.repo, self.repo
+
 
 @kind("close-part")
 class ClosePart(Action):
