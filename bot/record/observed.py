@@ -24,6 +24,8 @@ SCANNER = UserId(-1)
 """Stands in for the App's account during ``ecos scan``, which has no account and writes nothing."""
 STAND_IN = UserId(2**53 - 1)
 """Stands in for the App's account while ecos writes with a user's token. No account of GitHub has this id."""
+OTHER_STAND_IN = UserId(STAND_IN - 1)
+"""The same for every other ecos that writes with a user's token."""
 
 
 @dataclass(frozen=True, slots=True, order=True)

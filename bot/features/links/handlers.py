@@ -137,7 +137,7 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
         and command.relation in (None, link.relation)
     )
     if _has_newer_text(meant, speaker, situation.known):
-        return Answer(NotRun(Hindrance.OVERRULED, "unlink"))
+        return Answer(NotRun(Hindrance.EDITED, "unlink"))
     gone = tuple(link for link in meant if records[link].declaration or records[link].live)
     stays = tuple(link for link in meant if records[link].native.theirs)
     confirmed = UnlinkConfirmed(gone, stays, () if meant else between)
@@ -161,7 +161,7 @@ def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) ->
     unsure = (link for link in between if not records[link].confirmed)
     links = tuple(link for link in unsure if _is_meant(link, command, ends))
     if _has_newer_text(links, speaker, situation.known):
-        return Answer(NotRun(Hindrance.OVERRULED, "confirm"))
+        return Answer(NotRun(Hindrance.EDITED, "confirm"))
     if not links:
         guessed = tuple(
             one for one in guesses(between, situation.known) if _is_meant(one, command, ends)

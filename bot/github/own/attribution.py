@@ -16,14 +16,14 @@ from bot.github.own.lookout import Lookout, Sighting
 from bot.github.own.seal import SIGN, seal_in
 from bot.github.own.writer_mark import WRITER_SIGN, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import Reaction
-from bot.record.observed import STAND_IN
+from bot.record.observed import OTHER_STAND_IN, STAND_IN
 from bot.text.section import without_sections
 from bot.vocabulary import Instant, IssueRef, UserId
 
 T = TypeVar("T")
 SLUG = "ecos"
 ACCOUNT = {"id": STAND_IN, "login": f"{SLUG}[bot]", "type": "Bot"}
-ANOTHER = ACCOUNT | {"id": STAND_IN - 1}
+ANOTHER = ACCOUNT | {"id": OTHER_STAND_IN}
 """The made-up account of every other ecos that writes with a user's token."""
 WITH_CREATION = 2_000
 """Milliseconds by which GitHub may date the labels of a new issue after the issue."""

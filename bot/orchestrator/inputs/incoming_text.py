@@ -41,6 +41,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.listed import PageListed
+from bot.record.observed import OTHER_STAND_IN, AppSeen
 from bot.record.snapshots import FROM_A_LIST
 from bot.state.feature_tables.agents import bot_works_in, is_mute
 from bot.state.feature_tables.commands_run import commands_have_run
@@ -251,8 +252,14 @@ def _of_agent(text: IncomingText, known: State, me: UserId) -> IncomingText:
     return replace(text, by_agent=True) if agent else text
 
 
-def brought(inbound: Inbound, text: TextId) -> IncomingText | None:
-    """``text`` as ``inbound`` contains it, regardless of the state; ``None`` if it does not contain it."""
+def brought(inbound: Inbound, text: TextId, app: AppSeen | None) -> IncomingText | None:
+    """``text`` as ``inbound`` contains it, regardless of the state.
+
+    ``None`` if it does not contain it, or as a comment of ecos: that states nothing, whoever edits it.
+    """
+    comment = inbound.comment if isinstance(inbound, CommentWritten) else None
+    if comment and app and (comment.body, comment.author.id) == (text, app.user):
+        return None
     if isinstance(inbound, PageListed):
         items = (one.item for one in inbound.items if one.item.body == text)
         origins = [(Origin(one.id), one.author, one.updated_at) for one in items]
@@ -347,7 +354,8 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
     origin = Origin(inbound.item.id, comment.id)
     statement = known.statements.get(origin)
     gone = statement is not None and statement.at == GONE
-    if gone or me in (comment.author.id, by.id):
+    # Another installation edits its comments under the user's name.
+    if gone or me in (comment.author.id, by.id) or comment.author.id == OTHER_STAND_IN:
         return ()
     listed = inbound.source.delivery == FROM_A_LIST and not commands_have_run(origin, known)
     return (

@@ -111,7 +111,7 @@ def build_text_due(text: TextId, index: Index, state: State, history: Reading) -
     payload = codec.decode(entry.entry) if entry is not None else None
     if not isinstance(payload, Received):
         return None
-    incoming, written_in = brought(payload.inbound, text), spoken_in(payload.inbound)
+    incoming, written_in = brought(payload.inbound, text, state.app), spoken_in(payload.inbound)
     if incoming is None or (incoming.mute and incoming.origin.comment) or written_in is None:
         return None
     home = state.repositories.get(incoming.origin.item.repo)
