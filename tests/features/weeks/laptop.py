@@ -1,0 +1,145 @@
+"""Nora's account, and an installation of ecos that serves it with her token, in virtual time."""
+
+from dataclasses import replace
+from itertools import count
+
+import yaml
+
+from bot.features.sessions.yjs.store import Store
+from bot.github.own.journal import SCHEMA
+from bot.github.port import Answer
+from bot.lab.sandbox.world import World
+from bot.log.history import Change
+from bot.log.memory import Memory
+from bot.messaging.database import Database
+from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.record import codec
+from bot.record.action import Reply, action_id
+from bot.record.inbound import CommentWritten
+from bot.record.payload import Decided, Received
+from bot.record.policy import Agent
+from bot.replica import ONCE_KINDS
+from bot.system.checked_clock import TOLERANCE
+from bot.vocabulary import Index, RepoName
+from tests.features.claims.harness import AgentHarness
+from tests.replica.harness import policy, seeded_store
+from tests.replica.virtual import Course, VirtualReplica
+
+TOKEN, READY = "ghp_nora", "agent-ready"
+REPOSITORIES = ("app", "lib", "vault")
+HIDDEN = "vault"
+"""The repository that the narrow token lacks."""
+PLANS = ("app plan", "lib plan")
+TASKS = tuple(f"{repo} task {n}" for repo in REPOSITORIES for n in range(2, 10))
+CHORES = ("app chore 1", "app chore 2")
+"""People claim these. They are in no plan."""
+POLICY = replace(
+    policy(
+        owners=["nora"],
+        adopted=["nora"],
+        repositories={},
+        master_issues=["nora/app#1", "nora/lib#1"],
+        trust_same_readers=True,
+        agent_rules={"label": READY},
+    ),
+    agents=(Agent("kilo", tuple(RepoName("nora", repo) for repo in REPOSITORIES)),),
+)
+
+
+def make_world():
+    """Make GitHub: three private repositories, in which Tom may write too. An issue is known by its title."""
+    repositories = {}
+    for repo in REPOSITORIES:
+        issues = [{"title": f"{repo} plan", "body": "- [ ] #2\n- [ ] #3\n- [ ] nora/vault#4\n"}]
+        issues += [{"title": title, "labels": [READY]} for title in TASKS if title.startswith(repo)]
+        issues += [{"title": title} for title in CHORES if title.startswith(repo)]
+        if repo == HIDDEN:
+            issues[0]["body"] = "No plan yet."
+        numbered = [{"number": n, "by": "nora", **issue} for n, issue in enumerate(issues, 1)]
+        settings = {"visibility": "private", "roles": {"tom": "write"}, "issues": numbered}
+        repositories[f"nora/{repo}"] = settings
+    ecosystem = {
+        "app": "ecos",
+        "owners": {"nora": {"kind": "user"}},
+        "users": {"tom": {}},
+        "repositories": repositories,
+    }
+    act = {"at": "2026-03-02T09:00:00Z", "by": "nora", "comment": "app#1", "body": "not played"}
+    story = {"name": "weeks", "ecosystem": ecosystem, "acts": [act], "expect": []}
+    store = seeded_store(yaml.safe_dump(story, sort_keys=False))
+    return World(replace(store, user_tokens=store.user_tokens.set(TOKEN, store.logins["nora"])))
+
+
+class Line:
+    """What all installations share: how far Nora's token reaches, and the comments that they have ``posted``."""
+
+    def __init__(self):
+        self.is_narrow = False
+        self.posted = []
+
+    def send(self, port, call, now):
+        if self.is_narrow and f"/nora/{HIDDEN}" in call.path:
+            return Answer(404, body={"message": "Not Found"})
+        if call.path.endswith("/repos"):  # its ETag is that of the whole list
+            call = replace(call, etag="")
+        answer = port.send(call, now)
+        if call.method == "POST" and call.path.endswith("/comments") and answer.status == 201:
+            self.posted.append((now, call.body["body"]))
+        if self.is_narrow and isinstance(answer.body, list):
+            rows = [row for row in answer.body if f"/nora/{HIDDEN}" not in str(row.get("url"))]
+            return replace(answer, body=rows)
+        return answer
+
+
+class _Port:
+    def __init__(self, line, port):
+        self._line, self._port = line, port
+
+    def send(self, call, now):
+        return self._line.send(self._port, call, now)
+
+
+class Laptop(AgentHarness):
+    """It starts ``now``, with an empty data folder or with a copy of ``folder``, which ``copy_folder`` has made."""
+
+    def __init__(self, world, line, seed, now, folder=None):
+        self._line, self._edits, self._folder = line, Store(None), folder
+        limits = Limits(polling=Polling(), asleep=TOLERANCE)
+        VirtualReplica.__init__(self, world, POLICY, Course(seed, limits=limits, token=TOKEN), now)
+
+    def _live(self):
+        if not self.effects:
+            self.dice = count(self.now)
+            if self._folder is not None:
+                self.history, self.own_writes = self._folder
+        super()._live()
+        self._life._port = _Port(self._line, self._life._port)
+
+    def copy_folder(self):
+        """Copy the ledger and the journal of own writes."""
+        head, history = self.history.head().index, Memory(ONCE_KINDS, codec.erased_by)
+        slots = self.history.slots(Index(0), head)
+        history.write(Change(vote=self.history.vote(), slots=slots, commit_to=head))
+        journal = Database(None, SCHEMA)
+        for (table,) in self.own_writes.run("SELECT name FROM sqlite_master WHERE type = 'table'"):
+            for row in self.own_writes.run(f"SELECT * FROM {table}"):
+                journal.run(f"INSERT INTO {table} VALUES ({', '.join('?' * len(row))})", *row)
+        return history, journal
+
+    def shut_down(self):
+        self._life.end()
+
+    def list_causes(self):
+        """Yield each comment that the log has decided on, with the cause and the ids of the replies."""
+        comments = {}
+        for committed in self.history.read():
+            payload = codec.decode(committed.entry) if committed.first else None
+            if isinstance(payload, Received) and isinstance(payload.inbound, CommentWritten):
+                comments[committed.entry.key] = payload.inbound.comment.id
+            elif isinstance(payload, Decided) and payload.cause in comments:
+                replies = [
+                    action_id(payload.cause, place)
+                    for place, action in enumerate(payload.actions)
+                    if isinstance(action, Reply)
+                ]
+                yield comments[payload.cause], payload.cause, replies

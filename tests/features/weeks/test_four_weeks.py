@@ -1,0 +1,228 @@
+"""Four weeks of a laptop lose nothing: with nights, weekends, a narrow token, a restore and a second copy.
+
+Each seed is one story. A failure tells it, and says how to repeat it.
+"""
+
+import re
+from collections import Counter
+
+import pytest
+
+from bot.cli.checkup.leftovers import check_leftovers
+from bot.features.drafts.handlers import draft_id
+from bot.features.drafts.inbounds import report_cause
+from bot.github.writes.marker import marker_of, reply_marker
+from bot.lab.sandbox import acts
+from bot.record.action import action_id
+from bot.record.observed import LATE, OLDEST
+from bot.state.kept import own_comment
+from bot.vocabulary import FOREVER, IssueRef
+from tests.conftest import LONG
+from tests.features.weeks.laptop import HIDDEN, PLANS
+from tests.features.weeks.people import LINKS, find_issue, is_labelled, list_faces, name_repository
+from tests.features.weeks.weeks import Weeks, format_time, play_twin
+
+_VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*|<!--.*?-->")
+
+
+@pytest.mark.parametrize("seed", range(200 if LONG else 2), ids=lambda seed: f"seed-{seed:03}")
+def test_four_weeks_lose_nothing(seed):
+    weeks = Weeks(seed)
+    try:
+        weeks.play()
+        answers = collect_answers(weeks)
+        check_answers(weeks, answers)
+        check_filed_issues(weeks)
+        check_starts(weeks)
+        compare_with_twin(weeks, answers)
+    except Exception as error:
+        error.add_note(weeks.tell())
+        error.add_note(
+            f"Seed {seed} failed. Repeat it: ECOS_LONG=1 pytest {__file__} -k seed-{seed:03}"
+        )
+        raise
+
+
+def list_commands(weeks):
+    return [deed for deed in weeks.people.deeds if deed.comment]
+
+
+def collect_answers(weeks):
+    """Map each command's comment to the replies and proposals that GitHub got for it, with their times.
+
+    The logs only say which marker belongs to which command.
+    """
+    store = weeks.world.store
+    signs = {deed.comment: set() for deed in list_commands(weeks)}
+    for installation in weeks.installations:
+        for comment, cause, replies in installation.list_causes():
+            if comment in signs:
+                draft = draft_id(cause, store.comments[comment].on)
+                proposal = action_id(report_cause(draft), 0)
+                signs[comment].update(map(reply_marker, (*replies, proposal)))
+    return {
+        comment: [(at, text) for at, text in weeks.line.posted if marker_of(text) in markers]
+        for comment, markers in signs.items()
+    }
+
+
+def find_answer_time(weeks, deed):
+    reactions = weeks.world.store.reactions_on(deed.comment)
+    return min((reaction.created_at for reaction in reactions), default=FOREVER)
+
+
+def has_run(weeks, deed):
+    return "rocket" in list_faces(weeks.world.store, deed.comment)
+
+
+def check_answers(weeks, answers):
+    """Each command has one of 🚀 and 😕, and one reply or proposal. A claim or release that ran needs none.
+
+    There are two windows. Until one of two copies stands back, both may answer. And a restore has a proposal made
+    anew that was posted after the backup and that nobody has judged.
+    """
+    for deed in list_commands(weeks):
+        faces, replies = list_faces(weeks.world.store, deed.comment), answers[deed.comment]
+        answered = find_answer_time(weeks, deed)
+        beginnings = [f"{format_time(at)} {text[:90]}" for at, text in replies]
+        told = f"{format_time(deed.at)} {deed} has {faces} and {beginnings}"
+        times = (answered, *(at for at, _ in replies))
+        has_two_writers = any(weeks.unnoticed.overlaps(at, at) for at in times)
+        is_proposed_anew = deed.what == "split" and weeks.lost.overlaps(deed.at, answered)
+        assert 1 <= len(faces) <= 1 + has_two_writers, told
+        least = 0 if deed.what in ("claim", "release") and has_run(weeks, deed) else 1
+        assert least <= len(replies) <= 1 + has_two_writers + is_proposed_anew, told
+        if not has_two_writers:
+            check_lateness(weeks, deed, answered, "".join(text for _, text in replies), told)
+
+
+def check_lateness(weeks, deed, answered, reply, told):
+    """A command runs unless it is too old, or what it refers to has changed while it waited."""
+    changes = dict.fromkeys(LINKS, "close") | dict.fromkeys(
+        ("split", "approve", "unlink"), "add line"
+    )
+    is_changed = any(
+        other.what == changes.get(deed.what) and other.item in (deed.item, deed.other)
+        for other in weeks.people.deeds
+        if deed.at < other.at < answered
+    )
+    if "did not run" in reply:
+        assert is_changed or answered - deed.at >= OLDEST, told
+    elif has_run(weeks, deed) and answered - deed.at > 2 * LATE:
+        assert deed.what == "unlink" or not is_changed, told  # unless the plan states that link
+        assert answered - deed.at < OLDEST + LATE, told
+
+
+def check_filed_issues(weeks):
+    """No two issues have one title, unless two copies both filed it before one stood back."""
+    issues = weeks.world.store.issues.values()
+    counted = [issue for issue in issues if not weeks.unnoticed.overlaps(*[issue.created_at] * 2)]
+    titles = Counter(issue.title for issue in issues)
+    for issue in counted:
+        assert titles[issue.title] == 1, f"{format_time(issue.created_at)} {issue.title} has a twin"
+
+
+def check_starts(weeks):
+    """The agent gets nothing that a person closed, unlabelled or blocked before ecos woke."""
+    for start in weeks.starts:
+        told = f"{format_time(start.at)} the agent got {start.item}"
+        deeds = [deed for deed in weeks.people.deeds if deed.item == start.item]
+        issue = find_issue(start.store, start.item)
+        if not any(start.woke <= deed.at <= start.at for deed in deeds):
+            assert issue.open, told
+            assert is_labelled(start.store, issue), told
+        for link in deeds:
+            if link.what != "blocked by" or link.at >= start.woke or not has_run(weeks, link):
+                continue
+            unlinks = (deed for deed in deeds if (deed.what, deed.other) == ("unlink", link.other))
+            is_removed = any(link.at < deed.at <= start.at for deed in unlinks)
+            assert is_removed or not find_issue(start.store, link.other).open, f"{told}: {link}"
+
+
+def compare_with_twin(weeks, answers):
+    """The twin gets the same deeds, without the commands whose reply tells the person to write them again."""
+    deeds = [deed for deed in weeks.people.deeds if not is_refused(weeks, deed, answers)]
+    twin = play_twin(deeds, weeks.now)
+    before = weeks.world.store
+    remove_leftover_labels(weeks, twin)
+    remove_leftover_relations(weeks, twin)
+    if weeks.world.store is not before:
+        weeks.settle()
+    links, twin_links = list_links(weeks.laptop), list_links(twin)
+    assert links == twin_links, f"extra: {links - twin_links}, missing: {twin_links - links}"
+    for plan in PLANS:
+        lines, twin_lines = read_roll_up(weeks.laptop, plan), read_roll_up(twin, plan)
+        extra, missing = {*lines} - {*twin_lines}, {*twin_lines} - {*lines}
+        assert lines == twin_lines, f"{plan} has extra: {extra}, missing: {missing}"
+
+
+def is_refused(weeks, deed, answers):
+    """Tell whether a command did not run for a reason that only a laptop has. ``check_lateness`` verifies the first."""
+    if not deed.comment or has_run(weeks, deed):
+        return False
+    reply = "".join(text for _, text in answers[deed.comment])
+    answered = find_answer_time(weeks, deed)
+    is_hidden = deed.other.startswith(HIDDEN) and weeks.narrow.overlaps(answered, answered)
+    return "did not run" in reply or is_hidden or is_draft_lost(weeks, deed, answered)
+
+
+def is_draft_lost(weeks, deed, answered):
+    """Tell whether the proposal that ``deed`` approves was made from another ledger than the one that answers."""
+    if deed.what != "approve":
+        return False
+    steps = [step for step in weeks.people.deeds if step.item == deed.item and step.at < deed.at]
+    moments = (weeks.lost.end, weeks.copied.start, weeks.copied.end)
+    return any(steps[-1].at <= moment <= answered for moment in moments)
+
+
+def remove_leftover_labels(weeks, twin):
+    """Do as `ecos doctor` says: of the blocked labels that it lists, remove those that are out of date."""
+    store, twin_store = weeks.world.store, twin.world.store
+    advice = " ".join(str(finding) for finding in check_leftovers(weeks.laptop.state))
+    listed = re.search(r"its blocked label on (.*?), so it", advice)
+    for where in listed[1].split(", ") if listed else ():
+        issue = store.issues[weeks.laptop.id(where)]
+        twin_labels = find_issue(twin_store, issue.title).labels
+        if "blocked" not in [twin_store.labels[label].name for label in twin_labels]:
+            home = name_repository(store, issue.at.repo)
+            weeks.world.act(acts.RemoveLabel("nora", home, issue.at.number, "blocked"), weeks.now)
+
+
+def remove_leftover_relations(weeks, twin):
+    """Do as `ecos doctor` says: remove the relations that are out of date, and that ecos cannot prove to be its own.
+
+    Those are the ones from between a backup and its restore, and from the time of a second copy.
+    """
+    store, wanted = weeks.world.store, list_links(twin)
+    for link, record in weeks.laptop.state.links.items():
+        if not record.native.theirs or describe_link(store, link) in wanted:
+            continue
+        source, target = store.issues[link.source], store.issues[link.target]
+        made = [
+            (deed.at, find_answer_time(weeks, deed))
+            for deed in list_commands(weeks)
+            if deed.what in LINKS and (deed.item, deed.other) == (source.title, target.title)
+        ]
+        if any(period.overlaps(*times) for period in (weeks.lost, weeks.copied) for times in made):
+            remove = acts.Unblock if link.relation.value == "depends-on" else acts.RemoveSubIssue
+            other = IssueRef(name_repository(store, link.target.repo), link.target.number)
+            home = name_repository(store, link.source.repo)
+            weeks.world.act(remove("nora", home, link.source.number, other), weeks.now)
+
+
+def describe_link(store, link):
+    return store.issues[link.source].title, link.relation.value, store.issues[link.target].title
+
+
+def list_links(bot):
+    links = bot.state.links.items()
+    store = bot.world.store
+    return {
+        describe_link(store, link) for link, record in links if record.stands and record.confirmed
+    }
+
+
+def read_roll_up(bot, plan):
+    store = bot.world.store
+    comment = store.comments[own_comment(find_issue(store, plan).at, bot.state)]
+    return sorted(filter(None, _VARIES.sub("", comment.body).split("\n")))
