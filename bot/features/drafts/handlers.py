@@ -3,7 +3,7 @@
 A draft depends on its text and on the items that it cites: when these change, it cannot be approved any more.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import date
 from functools import partial
 from hashlib import sha256
@@ -112,6 +112,8 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
     if PURPOSES[command.purpose].of_sessions and not sessions_at(item, situation.known):
         return Answer(NoFindings())
     before = [*open_at(item, situation.known, command.purpose)]
+    if speaker.was_answered:
+        return _end_superseded(before, speaker, situation)
     drafts = (OPEN.of(situation.known)[one] for one in before)
     if any(one.body is None and not one.is_update for one in drafts):
         return Answer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
@@ -136,6 +138,14 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
     return Answer(message, (*ended, wanted))
 
 
+def _end_superseded(names: Sequence[DraftId], speaker: Speaker, situation: Situation) -> Answer:
+    """A command that has its answer makes no draft and approves none. It only ends the drafts from before it."""
+    drafts = OPEN.of(situation.known)
+    older = (name for name in names if not speaker.is_before(drafts[name].at))
+    ended = (DraftEnded(name, Ending.REPLACED, speaker.provenance) for name in older)
+    return Answer(None, tuple(ended))
+
+
 def _start(since: date | Duration | None, now: Instant) -> Instant:
     """The start of that day in UTC; 0 for all time."""
     if since is None:
@@ -148,6 +158,8 @@ def _approve(command: Approve, speaker: Speaker, situation: Situation) -> Answer
     found = _meant(command.draft, speaker, situation.known)
     if isinstance(found, MistakeNoted):
         return Answer(found)
+    if speaker.was_answered:
+        return _end_superseded([found], speaker, situation)
     draft = OPEN.of(situation.known)[found]
     if speaker.late and speaker.at > max(draft.at, draft.shown_at) + EXPIRY:
         return Answer(NotRun(Hindrance.EXPIRED, "approve"))

@@ -47,7 +47,10 @@ _EVENTS = {"reopened": Hindrance.REOPENED, "renamed": Hindrance.EDITED}
 async def look_up(
     texts: Sequence[ReadText], rights: Sequence[PermissionSeen], asked: Asked, asking: Asking
 ) -> list[ReadLate]:
-    """Return what the late commands in ``texts`` must know. One that is in time costs no request."""
+    """Return what the late commands in ``texts`` must know. One that has an answer already counts as late.
+
+    A command that is in time, and was written after the start, costs no request.
+    """
     found = [await _look_up_text(heard, rights, asked, asking) for heard in texts]
     return [late for late in found if late is not None]
 
@@ -59,7 +62,8 @@ async def _look_up_text(
     where, installation = place_of(asked.inbound, state)
     if not heard.reading.placed or where is None or installation is None:
         return None
-    if state.recorded_at - incoming.written_at < LATE:
+    is_before_start = incoming.written_at < asked.began and not incoming.edited
+    if state.recorded_at - incoming.written_at < LATE and not is_before_start:
         return None
     has_rights = any(
         (seen.user, seen.repo) == (incoming.by.id, where.id)
@@ -72,10 +76,12 @@ async def _look_up_text(
     call = reactions_call(installation, where.name, incoming.origin)
     reactions = await thread.send(call) if call else None
     github_time = date_of(reactions) if reactions else None  # The laptop's clock may be wrong.
-    age = (github_time or state.recorded_at) - incoming.written_at
-    if age < LATE:
+    age = max(0, (github_time or state.recorded_at) - incoming.written_at)
+    if age < LATE and not is_before_start:
         return None
     earlier = await thread.read_earlier_answer(reactions)
+    if age < LATE and earlier is EarlierAnswer.NONE:
+        return None
     found = await _find_changes(heard, thread) if has_rights else ()
     return ReadLate(incoming.origin, Duration(age - age % HOUR), earlier, found)
 

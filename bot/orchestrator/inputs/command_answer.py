@@ -13,7 +13,7 @@ from bot.record.fact import Fact
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Link, Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.observed import Hindrance, ReadLate
+from bot.record.observed import EarlierAnswer, Hindrance, ReadLate
 from bot.record.text import Span
 from bot.state.feature_tables.agents import agent_of_bot
 from bot.state.feature_tables.claims import TERMINAL, Holder
@@ -43,6 +43,11 @@ class Speaker:
     repository: RepositorySnapshot | None = None
     shown: TextId | None = None
     late: ReadLate | None = None
+
+    @property
+    def was_answered(self) -> bool:
+        """Whether ecos has answered the command already: another installation, or this one before a restore."""
+        return self.late is not None and self.late.earlier is not EarlierAnswer.NONE
 
     def is_before(self, later: Instant) -> bool:
         """Whether the command is read late, and was written before the time ``later``."""

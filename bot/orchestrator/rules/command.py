@@ -27,7 +27,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
-from bot.record.observed import EarlierAnswer, ReadLate
+from bot.record.observed import ReadLate
 from bot.state.feature_tables.silence import silent_until
 from bot.state.feature_tables.standing_back import is_left_to_rival
 from bot.vocabulary import Permission, TextId
@@ -92,7 +92,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
         return Decision(tuple(facts))
     if situation.observed.app.as_user and not speaker.provenance.right.covers(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
-    if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
+    if speaker.was_answered:
         return Decision(tuple(facts), _recall_reply(origin, answers, wrong))
     old = correction.unreact(origin, now, situation.known) if heard.incoming.edited else ()
     face = (*old, *correction.react(origin, Reaction.CONFUSED if now else Reaction.ROCKET))

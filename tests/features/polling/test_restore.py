@@ -10,6 +10,7 @@ from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.tools.arguments import Ask, Claim, Context, Done
 from bot.features.drafts.split.origin import read_origin
 from bot.features.drafts.split.writes import FilePart
+from bot.features.drafts.table import OPEN
 from bot.features.sessions.yjs.store import Store
 from bot.lab.sandbox import acts
 from bot.record.inbound import Actor
@@ -133,9 +134,12 @@ def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
 
 
 @long
-def test_a_proposal_that_nobody_judged_is_there_once_and_can_be_approved():
+def test_a_proposal_that_was_being_written_at_the_backup_is_there_once_and_can_be_approved():
     laptop = Laptop("token")
-    laptop.tell("/ecos split")
+    laptop.say("anna", PLAN, "/ecos split")
+    while not OPEN.of(laptop.state):
+        laptop.step()
+    laptop.back_up()
     before = laptop.count_issues()
     laptop.lose("restore")
     assert len(laptop.said(PLAN)) == 1

@@ -1,4 +1,4 @@
-"""Finds the answer to a draft's command that ecos posted before a backup was restored, so that it is not repeated."""
+"""Finds the proposal of a draft that was being written when a backup was made, so that it is not repeated."""
 
 from functools import partial
 
