@@ -17,7 +17,8 @@ from bot.features.branches.closing import CloseMerged
 from bot.features.checks.facts import CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
 from bot.features.ci.rerun import Rerun
-from bot.features.claims.filing import FileIssue
+from bot.features.claims.discoveries.filing import FileIssue
+from bot.features.claims.holds.ending import EndQuestion
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL, Assign, Close
 from bot.features.config_files.check import CHECK as CONFIGURATION_CHECK
@@ -174,6 +175,11 @@ def a_closed_proposal(stage: Stage) -> Task:
     stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
     action = CloseProposal(stage.item, DraftId("1f0c7a2e"), Purpose.SUMMARY, approved=True)
     return stage.task(action, text="Approved.")
+
+
+def an_ended_question(stage: Stage) -> Task:
+    asked = stage.do(replace(a_reply(stage), text="Ada asks:\n\n> Why?\n\nSay `/ecos release`."))
+    return stage.task(EndQuestion(stage.item, asked.result.comment, "anna"), text="Ended.")
 
 
 def replies_deleted(stage: Stage) -> Task:
@@ -401,6 +407,13 @@ CASES = {
         a_closed_proposal,
         Stage.comments,
         [f"{TEXT}\n\n<sub>Approved.</sub>"],
+    ),
+    "an ended question": Case(
+        (EndQuestion, None),
+        "PATCH",
+        an_ended_question,
+        Stage.comments,
+        ["Ada asks:\n\n> Why?\n\nEnded. <!-- ecos:ended -->"],
     ),
     "no replies": Case((DeleteReplies, None), "DELETE", replies_deleted, Stage.comments, []),
     "old comments": Case((CleanUp, None), "DELETE", brought_along, restored, (PLAN, []), anew=True),

@@ -3,7 +3,8 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from bot.features.claims.filing import FileIssue
+from bot.features.claims.discoveries.filing import FileIssue
+from bot.features.claims.holds.ending import EndQuestion, QuestionEnded
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL, Assign
 from bot.features.drafts.closing import CloseProposal, ProposalClosed
@@ -97,8 +98,9 @@ class Footprint:
                 things.pop(comment, None)
             case DeleteReplies():
                 self._deleted(action, done)
-            case CloseProposal():
-                known, closed = things.get(done.comment), done.details.get(ProposalClosed)
+            case CloseProposal() | EndQuestion():
+                known = things.get(done.comment)
+                closed = done.details.get(ProposalClosed) or done.details.get(QuestionEnded)
                 if known and known.reply and closed and closed.was == known.reply[1]:
                     things[done.comment] = replace(known, reply=(known.reply[0], done.text or ""))
             case FileIssue() | FilePart() if filed := done.details.get(IssueFiled):

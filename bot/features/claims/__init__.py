@@ -2,6 +2,6 @@
 
 ``bot/work`` says what is ready. ``rules`` decides who may claim, release and finish, for ``commands`` in comments and
 for the calls of agents (``tools/``). ``activity`` reads signs of life and assignments from webhooks, and ``expiry``
-ends claims. ``writes`` shows them on GitHub, ``filing`` opens the issues that agents discover. ``teams/`` decides
+ends claims. ``writes`` shows them on GitHub, ``discoveries/`` opens the issues that agents discover. ``teams/`` decides
 to whom ready issues are offered.
 """

@@ -3,20 +3,19 @@
 from bot.features.claims import (
     activity,
     expiry,
-    filing,
     hold_facts,
     instances,
     news,
     paths,
-    placing,
     rules,
     transfer,
     writes,
 )
 from bot.features.claims.commands import MEANINGS, ROWS
+from bot.features.claims.discoveries import filing, placing, rediscovery
 from bot.features.claims.events import EVENTS
 from bot.features.claims.facts import FOLDS, LAPSED, NOTES
-from bot.features.claims.holds import answers, calls, recognition
+from bot.features.claims.holds import answers, calls, ending, recognition
 from bot.features.claims.holds import events as hold_events
 from bot.features.claims.holds import texts as hold_texts
 from bot.features.claims.teams import offers
@@ -33,6 +32,7 @@ CLAIMING = Feature(
         *FOLDS,
         filing.FOLD,
         placing.FOLD,
+        rediscovery.FOLD,
         *hold_facts.FOLDS,
         instances.FOLD,
         paths.FOLD,
@@ -42,6 +42,7 @@ CLAIMING = Feature(
         *HOLDING,
         *HOLDS,
         filing.UNPLACED,
+        filing.DISCOVERED,
         NOTES,
         LAPSED,
         paths.PATHS,
@@ -57,12 +58,13 @@ CLAIMING = Feature(
         *SENTENCES,
         *filing.SENTENCES,
         *placing.SENTENCES,
+        *rediscovery.SENTENCES,
         *hold_texts.SENTENCES,
         instances.SENTENCE,
         *paths.SENTENCES,
         *offers.SENTENCES,
     ),
-    writes=(*writes.WRITES, filing.WRITE),
+    writes=(*writes.WRITES, filing.WRITE, ending.WRITE),
     kept=(writes.KEPT,),
     receipts=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(
@@ -73,6 +75,7 @@ CLAIMING = Feature(
         recognition.recognise_question,
         answers.noticed,
         placing.placed,
+        rediscovery.link_found_discovery,
         activity.noticed,
         expiry.checked,
         offers.changed,
@@ -85,8 +88,9 @@ CLAIMING = Feature(
         answers.NEEDS,
         recognition.NEEDS,
         placing.NEEDS,
+        rediscovery.NEEDS,
     ),
-    works=(expiry.ClaimWatcher, placing.PlacingWatcher),
-    last_rules=(writes.due,),
+    works=(expiry.ClaimWatcher, placing.PlacingWatcher, rediscovery.DiscoveryFinder),
+    last_rules=(writes.due, ending.list_ended),
     events=(*EVENTS, hold_events.EVENTS, *news.EVENTS),
 )

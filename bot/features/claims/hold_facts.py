@@ -116,6 +116,13 @@ class QuestionRead(Detail):
     not_planned: bool
 
 
+@kind("end-read")
+class EndRead(Detail):
+    """The comment is ecos's question, and says that its hold has ended. ``login``: by whom, if it says so."""
+
+    login: str
+
+
 @kind("answer-read")
 class AnswerRead(Detail):
     """The comment is ecos's, and has the answer to the open question that ``login`` gave on the dashboard."""

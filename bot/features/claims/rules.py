@@ -5,7 +5,7 @@ A claim lasts until an entry of the log ends it. So a late act is refused only i
 
 from collections.abc import Iterator
 
-from bot.features.claims import filing
+from bot.features.claims.discoveries import filing
 from bot.features.claims.facts import (
     LAPSED,
     NOTES,

@@ -4,7 +4,7 @@ from functools import partial
 
 from bot.features.claims import facts
 from bot.features.claims.barriers import WorkBarred
-from bot.features.claims.filing import BUDGET
+from bot.features.claims.discoveries.filing import BUDGET
 from bot.features.claims.inbounds import (
     AgentChanged,
     ClaimDue,

@@ -10,7 +10,9 @@ from bot.text.escape import without_escapes
 
 _QUOTED = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"
 _MARKER = r"<!-- ecos:reply [0-9a-f]+ -->"
-_QUESTION = re.compile(rf"{_QUOTED}[^\n]*`/ecos release`[^\n]*\n+{_MARKER}")
+_ENDED = " <!-- ecos:ended -->"
+_LAST_LINE = rf"(?:(?P<open>[^\n]*`/ecos release`[^\n]*)|(?P<ended>[^\n]*){_ENDED})"
+_QUESTION = re.compile(rf"{_QUOTED}{_LAST_LINE}\n+{_MARKER}")
 _ANSWER = re.compile(rf"{_QUOTED}{_MARKER}")
 _NAME = re.compile(r"`([^`]+)`")
 _PROPOSES_TO_CLOSE = ("proposes to close", "propose de fermer")
@@ -19,12 +21,16 @@ _ANSWERED = ("answered on the dashboard", "a répondu sur le tableau de bord")
 
 @dataclass(frozen=True, slots=True)
 class PostedQuestion:
-    """``agent`` is empty for the terminal. ``login``: the account for which the agent works, if any."""
+    """``agent`` is empty for the terminal. ``login``: the account for which the agent works, if any.
+
+    ``ended_by``: who ended the hold; empty if nobody is named, ``None`` if the comment does not say that it ended.
+    """
 
     agent: str
     login: str
     words: str
     not_planned: bool
+    ended_by: str | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +45,17 @@ def read_question(body: str) -> PostedQuestion | None:
         return None
     agent, login, *_ = (*_NAME.findall(match["head"]), "", "")
     not_planned = any(phrase in match["head"] for phrase in _PROPOSES_TO_CLOSE)
-    return PostedQuestion(agent, login, _unquote(match["quote"]), not_planned)
+    ended_by = None if match["ended"] is None else "".join(_NAME.findall(match["ended"])[:1])
+    return PostedQuestion(agent, login, _unquote(match["quote"]), not_planned, ended_by)
+
+
+def end_question(body: str, line: str) -> str | None:
+    """Put ``line`` in place of the one that says how to answer. ``None`` if the comment has no such line."""
+    text = body.replace("\r\n", "\n")
+    match = _QUESTION.match(text)
+    if match is None or match["open"] is None:
+        return None
+    return f"{text[: match.start('open')]}{line}{_ENDED}{text[match.end('open') :]}"
 
 
 def read_answer(body: str) -> PostedAnswer | None:

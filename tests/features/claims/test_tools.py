@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from bot.errors import UserMistake
-from bot.features.claims.filing import BUDGET
+from bot.features.claims.discoveries.filing import BUDGET
 from bot.features.claims.rules import MOST_NOTES
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note, Ready, Release
 from bot.lab.sandbox import acts

@@ -7,7 +7,7 @@ import pytest
 
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.claims.hold_facts import AnswerSubmitted
-from bot.features.claims.tools.arguments import Ask, Claim, Context, Done
+from bot.features.claims.tools.arguments import Ask, Claim, Context, Discovered, Done
 from bot.features.drafts.split.origin import read_origin
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN
@@ -199,6 +199,57 @@ def test_an_answered_question_holds_nothing(answer, way, loss, language):
 
     (question,) = QUESTIONS.of(laptop.state)[laptop.id(CHORE)]
     assert (question.answer.login, laptop.said(CHORE)) == ("anna", said)
+
+
+@pytest.mark.parametrize(
+    ("way", "loss", "language"),
+    [
+        ("token", "restore", "en"),
+        pytest.param("token", "backup with the question", "en", marks=long),
+        pytest.param("app", "new folder", "fr", marks=long),
+        pytest.param("webhooks", "backup with the question", "en", marks=long),
+    ],
+)
+def test_a_hold_that_was_ended_elsewhere_says_so_and_stays_ended(way, loss, language):
+    laptop = Laptop(way, language)
+    laptop.ask()
+    if loss == "backup with the question":
+        laptop.back_up()
+    (asked,) = (text for text in laptop.said(CHORE) if "/ecos release" in text)
+    command = laptop.say("anna", PLAN, "/ecos release #31")
+    laptop.catch_up().act(acts.DeleteComment("anna", command))
+    said = laptop.said(CHORE)
+    (ended,) = (text for text in said if text.startswith(asked.partition("\n")[0]))
+    assert "`anna`" in ended.rpartition("\n>")[2]
+    assert "/ecos release" not in ended
+
+    laptop.lose(loss)
+
+    assert not laptop.is_on_hold()
+    (question,) = QUESTIONS.of(laptop.state)[laptop.id(CHORE)]
+    assert (question.answer.login, laptop.said(CHORE)) == ("anna", said)
+
+
+@pytest.mark.parametrize(
+    ("way", "loss", "relation"),
+    [
+        ("token", "restore", "blocker"),
+        pytest.param("app", "new folder", None, marks=long),
+        pytest.param("webhooks", "restore", "part", marks=long),
+    ],
+)
+def test_a_discovered_issue_gets_its_links_back_and_is_not_filed_again(way, loss, relation):
+    laptop = Laptop(way)
+    discovery = Discovered("Fix the index", "It is slow.", CHORE, relation=relation)
+    filed = laptop.call("ada", discovery)["item"]
+    before = laptop.catch_up().count_issues(), laptop.links()
+
+    laptop.lose(loss)
+
+    assert (laptop.count_issues(), laptop.links()) == before
+    assert laptop.call("ada", discovery)["item"] == filed
+    laptop.call("ada", Discovered("Another", "", CHORE))
+    assert laptop.catch_up().count_issues() == before[0] + 1
 
 
 @long

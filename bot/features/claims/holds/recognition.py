@@ -6,15 +6,18 @@ after it, and answer it as they did the first time.
 
 from bot.features.claims.hold_facts import (
     AnswerRead,
+    EndRead,
     QuestionAnswered,
     QuestionRead,
     QuestionRecognised,
+    QuestionSettled,
 )
 from bot.github.own.question_comment import PostedQuestion, read_answer, read_question
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.inbound import CommentWritten, Inbound
+from bot.record.kind import Fact
 from bot.record.text import Place, salted
 from bot.state.feature_tables.claims import TERMINAL, Holder
 from bot.state.feature_tables.holds import QUESTIONS, Answer, open_question
@@ -28,15 +31,19 @@ def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, CommentWritten):
         return NOTHING
     item, comment, details = inbound.item.id, inbound.comment, situation.observed.details
+    facts: list[Fact] = []
     if (asked := details.get(QuestionRead)) is not None:
         fact = QuestionRecognised(
             item, asked.by, asked.text, asked.not_planned, comment.id, comment.created_at
         )
-        return Decision((fact,))
+        facts.append(fact)
+    if (ended := details.get(EndRead)) is not None:
+        answer = Answer(ended.login, comment.updated_at)
+        facts.append(QuestionAnswered(item, answer) if ended.login else QuestionSettled(item))
     if (answered := details.get(AnswerRead)) is not None:
         answer = Answer(answered.login, comment.created_at, text=answered.text)
-        return Decision((QuestionAnswered(item, answer),))
-    return NOTHING
+        facts.append(QuestionAnswered(item, answer))
+    return Decision(tuple(facts))
 
 
 async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
@@ -45,7 +52,10 @@ async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
         return (), ()
     item, body = written.item, written.comment.body
     is_open_issue = (item.kind, item.state) == (ItemKind.ISSUE, ItemState.OPEN)
-    if body is None or not is_open_issue or not _follows_known_questions(written, asked.state):
+    waiting = open_question(item.id, asked.state)
+    is_waiting = waiting is not None and waiting.comment == written.comment.id
+    is_news = is_waiting or _follows_known_questions(written, asked.state)
+    if body is None or not is_open_issue or not is_news:
         return (), ()
     questions = QUESTIONS.of(asked.state).get(item.id, ())
     unposted = [question.text for question in questions if question.comment is None]
@@ -53,16 +63,18 @@ async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
     place = Place(item.id.repo, item.id.number)
 
     if (question := read_question(words.get(body, ""))) is not None:
+        ended = () if question.ended_by is None else (EndRead(question.ended_by),)
+        if is_waiting:
+            return ended, ()
         # A known question has no comment before its receipt, and after a transfer.
         if any(_has_same_words(words.get(text), question) for text in unposted):
             return (), ()
         text = salted(question.words, asked.salt(), place)
         by = Holder(question.agent, question.login) if question.agent else TERMINAL
-        return (QuestionRead(by, text.id, question.not_planned),), (text,)
+        return (QuestionRead(by, text.id, question.not_planned), *ended), (text,)
 
     answer = read_answer(words.get(body, ""))
-    waiting = open_question(item.id, asked.state)
-    if answer is None or waiting is None or waiting.comment is None:
+    if answer is None or is_waiting or waiting is None or waiting.comment is None:
         return (), ()
     text = salted(answer.words, asked.salt(), place)
     return (AnswerRead(answer.login, text.id),), (text,)

@@ -7,13 +7,15 @@ from hashlib import sha256
 from bot.api.caller import Caller
 from bot.api.calls import CLAIM_OVER, POLL, Calls
 from bot.errors import Outage, UserMistake
-from bot.features.claims.filing import UNPLACED
+from bot.features.claims.discoveries.filing import DISCOVERED, UNPLACED
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
+from bot.github.writes.marker import reply_marker
 from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import BRIEFLY
 from bot.orchestrator.runtime.recovery import received
 from bot.record import codec
+from bot.record.action import action_id
 from bot.record.fact import OperatorAnswered
 from bot.record.payload import Decided, Done, Failed, ParkedChoice, Unparked
 from bot.record.text import Text
@@ -62,12 +64,16 @@ class ClaimCalls:
         """As :meth:`decide`, but a repeated call gets the cause of the first. ``refused``: the answer to a new one.
 
         The filings of an agent at an item are numbered, so that all members give the next one the same cause.
+        A number that was used before a restore is left out, or the two issues would be taken for twins.
         """
         history, nth = self.ports.history, 0
+        used = {discovery.marker for discovery in DISCOVERED.of(self.replica.state).values()}
         while True:
             name = sha256(codec.dump((call.by.agent, call.item, nth))).hexdigest()
             cause, nth = f"call:{name[:32]}", nth + 1
             if new := not history.by_key(cause):
+                if reply_marker(action_id(cause, 0)) in used:
+                    continue
                 if refused:
                     return refused
                 await self._calls.send(cause, call, texts)

@@ -11,6 +11,7 @@ from bot.api.caller import Caller, claims_of
 from bot.api.calls import Calls
 from bot.api.staleness import STALE
 from bot.errors import UserMistake
+from bot.features.claims.discoveries.filing import find_recognised
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
@@ -210,6 +211,9 @@ class ClaimTools:
         title = checked("title", " ".join(asked.title.split()))
         placement, body = await placement_of(caller, item, asked), asked.body.strip()
         call = replace(_call(caller, Verb.FILE, item, asked.token), placement=placement)
+        if (earlier := find_recognised(call, title, body, caller.state)) is not None:
+            message = f"Already filed as {caller.name(earlier)}.{outlook(caller, item, placement)}"
+            return {"ok": True, "message": message, "item": str(caller.name(earlier))}
         known = caller.state.items
         cause = await self._decide(caller, call, body and checked("body", body), title)
         if isinstance(cause, WorkRefused):

@@ -5,7 +5,7 @@ A receipt leads to no writes, so they are declared in a decision. Then GitHub sh
 
 from collections.abc import Iterator
 
-from bot.features.claims.filing import UNPLACED
+from bot.features.claims.discoveries.filing import UNPLACED
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation

@@ -2,8 +2,10 @@
 
 from dataclasses import replace
 
+from bot.features.claims.discoveries.mark import DiscoveryMark, write_discovery_mark
 from bot.features.claims.inbounds import Kinship, Placement, WorkCalled
 from bot.frozen import dataclass
+from bot.github.writes.marker import digest
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_twins, file_issue
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
@@ -41,6 +43,21 @@ class Unplaced:
 
 UNPLACED = FeatureTable("unplaced", IssueId, Unplaced)
 """The links of new issues that ``placing`` has yet to declare."""
+
+
+@dataclass(frozen=True, slots=True)
+class Discovery:
+    """``call`` and ``marker`` are empty if the log has the filing.
+
+    Else they are the digest of the call, and the marker of the action that filed the issue.
+    """
+
+    call: str = ""
+    marker: str = ""
+
+
+DISCOVERED = FeatureTable("discovered", IssueId, Discovery)
+"""The discovered issues that got their links."""
 
 
 @kind("issue-discovered")
@@ -90,8 +107,9 @@ def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instan
     new = IssueId(action.repo, filed.number)
     if new.repo not in branch.repositories:
         return
+    DISCOVERED.put(branch, new, Discovery(), index)
     if placement is not None:
-        links = _links(new, action.item, placement)
+        links = list_links(new, action.item, placement.kinship, placement.plan)
         UNPLACED.put(branch, new, Unplaced(links, placement.provenance), index)
     elif action.item in branch.items:
         link = Link(new, Relation.RELATES, action.item)
@@ -99,13 +117,16 @@ def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instan
         graph.declare(branch, link, Declaration(by, None, now), index)
 
 
-def _links(new: IssueId, item: IssueId, placement: Placement) -> tuple[Link, ...]:
+def list_links(
+    new: IssueId, item: IssueId, kinship: Kinship, plan: IssueId | None
+) -> tuple[Link, ...]:
+    """List the links of the issue ``new``, which was found at ``item``."""
     link = {
         Kinship.PART: Link(new, Relation.PART_OF, item),
         Kinship.BLOCKER: Link(item, Relation.DEPENDS_ON, new),
         Kinship.RELATED: Link(new, Relation.RELATES, item),
-    }[placement.kinship]
-    return (link, Link(new, Relation.PART_OF, placement.plan)) if placement.plan else (link,)
+    }[kinship]
+    return (link, Link(new, Relation.PART_OF, plan)) if plan else (link,)
 
 
 def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
@@ -121,7 +142,31 @@ def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
     head = TEXTS[audience.language].filed(agent=by.agent, login=by.login, name=Markdown(name))
     text = f"{head}\n\n{fenced(body)}" if body else str(head)
     title = audience.words(action.title)
+    text += write_discovery_mark(_make_mark(action, title or "", body or ""))
     return replace(task, plan=None if title is None else NewIssue(title), text=text)
+
+
+def _make_mark(action: FileIssue, title: str, body: str) -> DiscoveryMark:
+    placement, call = action.placement, _digest_call(action, title, body)
+    if placement is None:
+        return DiscoveryMark(Kinship.RELATED, action.item, None, Permission.TRIAGE, call)
+    right = placement.provenance.right
+    return DiscoveryMark(placement.kinship, action.item, placement.plan, right, call)
+
+
+def find_recognised(call: WorkCalled, title: str, body: str, state: State) -> IssueId | None:
+    """Find the issue that the same call filed at a time of which the log knows nothing."""
+    wanted = _digest_call(call, title, body)
+    known = DISCOVERED.of(state).items()
+    return min((item for item, discovery in known if discovery.call == wanted), default=None)
+
+
+def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
+    """Digest what makes two calls the same."""
+    placement = call.placement and f"{call.placement.repo} {call.placement.kinship}"
+    return digest(
+        f"{call.by.agent} {call.item.repo}/{call.item.number} {placement}\n{title}\n{body}"
+    )
 
 
 FOLD = Fold(IssueDiscovered, _count)

@@ -1,0 +1,1 @@
+"""Opens and links the issues that agents discover, and recognises them after a restore."""

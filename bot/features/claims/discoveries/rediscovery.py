@@ -1,0 +1,139 @@
+"""Links the issues that agents discovered and the ledger lacks, as after a restore or in a new data folder.
+
+Only issues of ecos's own account count.
+"""
+
+from collections.abc import Iterator
+
+from bot.features.claims.discoveries.filing import DISCOVERED, Discovery, FileIssue, list_links
+from bot.features.claims.discoveries.mark import DiscoveryMark, read_discovery_mark
+from bot.github.writes.marker import marker_of
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.say.log_text import LogDescription
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.fact import ItemObserved
+from bot.record.inbound import FeatureInbound, Inbound, ItemSnapshot
+from bot.record.kind import Fact, kind
+from bot.record.link import LinkDeclared, Origin, Provenance
+from bot.record.payload import Decided, Received
+from bot.state.fold.facts import Fold
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.state.visibility import may_know
+from bot.vocabulary import Index, Instant, IssueId, Permission
+
+
+@kind("discovery-found")
+class DiscoveryFound(FeatureInbound):
+    """``item`` has this ``mark``, and the ``marker`` of the action that filed it."""
+
+    item: IssueId
+    mark: DiscoveryMark
+    marker: str
+
+
+@kind("discovery-recognised")
+class DiscoveryRecognised(Fact):
+    item: IssueId
+    discovery: Discovery
+
+
+class DiscoveryFinder(FeatureWorker):
+    """``_unlinked``: the issues with a mark, until they are linked."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._unlinked: dict[IssueId, DiscoveryFound] = {}
+        self._changed = Signal(context.scheduler)
+
+    @property
+    def busy(self) -> bool:
+        return bool(self._list_due())
+
+    def decided(self, decided: Decided) -> None:
+        for fact in decided.facts:
+            if isinstance(fact, ItemObserved):
+                self._note(fact.item)
+
+    async def run(self) -> None:
+        context = self._context
+        context.watch(lambda state: state.applied if self._unlinked else None, self._changed)
+        for snapshot in context.state.items.values():
+            self._note(snapshot)
+        while True:
+            for item in self._list_due():
+                if item not in DISCOVERED.of(context.state):
+                    cause = f"discovery:{item.repo}/{item.number}"
+                    await context.propose(Received(self._unlinked[item]), cause)
+                del self._unlinked[item]
+            await self._changed.wait()
+
+    def _note(self, item: ItemSnapshot) -> None:
+        state = self._context.state
+        is_own = state.app is not None and item.author.id == state.app.user
+        if not is_own or item.body is None or item.id in DISCOVERED.of(state):
+            return
+        body = self._context.words(item.body) or ""
+        if (mark := read_discovery_mark(body)) is not None:
+            self._unlinked[item.id] = DiscoveryFound(item.id, mark, marker_of(body) or "")
+            self._changed.set()
+
+    def _list_due(self) -> list[IssueId]:
+        """An issue that is being filed may be seen before its receipt, and any before the item where it was found."""
+        state = self._context.state
+        if not self._unlinked or self._context.upgrading:
+            return []
+        actions = (pending.action for pending in state.outbox.values())
+        filing_at = {action.item for action in actions if isinstance(action, FileIssue)}
+        return sorted(
+            item
+            for item, found in self._unlinked.items()
+            if found.mark.item in state.items and found.mark.item not in filing_at
+        )
+
+
+def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
+    """Declare the links with at most the right that the agent had."""
+    if not isinstance(inbound, DiscoveryFound):
+        return NOTHING
+    new, mark, state = inbound.item, inbound.mark, situation.known
+    if new not in state.items or new in DISCOVERED.of(state):
+        return NOTHING
+    right = Permission.TRIAGE if mark.right.covers(Permission.TRIAGE) else mark.right
+    by = Provenance(situation.me, "ecos", right)
+    declared = (
+        LinkDeclared(link, Origin(link.source), by, situation.now)
+        for link in list_links(new, mark.item, mark.kinship, mark.plan)
+        if link.source != link.target
+        if link.source in state.items and link.target.repo in state.repositories
+        if may_know(state, link.target.repo, link.source.repo)
+    )
+    discovery = Discovery(mark.call, inbound.marker)
+    return Decision((*declared, DiscoveryRecognised(new, discovery)))
+
+
+def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, DiscoveryFound):
+        yield from map(item_key, filter(None, (inbound.mark.item, inbound.mark.plan)))
+
+
+def _recognise(branch: State, fact: DiscoveryRecognised, index: Index, now: Instant) -> None:
+    DISCOVERED.put(branch, fact.item, fact.discovery, index)
+
+
+FOLD = Fold(DiscoveryRecognised, _recognise)
+NEEDS = Needs(_list_keys)
+SENTENCES = (
+    LogDescription(
+        DiscoveryFound,
+        lambda found, log: f"{log.item(found.item)} says that an agent discovered it",
+    ),
+    LogDescription(
+        DiscoveryRecognised, lambda fact, log: f"{log.item(fact.item)} has its links again"
+    ),
+)
