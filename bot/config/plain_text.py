@@ -9,7 +9,10 @@ from bot.system.small_files import MOST_BYTES, read_bytes
 
 _BOM = "\ufeff"
 _APPENDED_UTF16 = re.compile(rb"\xff\xfe.\0|[^\0]\0[^\0]\0")
-_APPENDED_UTF8 = re.compile(rb"(?<![ -~])[ -~]{2,}\r?\n(?!\0)|(?<=\n\0)[ -~]{8,}\Z")
+_APPENDED_UTF8 = re.compile(
+    rb"(?<![ -~])[ -~]{2,}\r\n(?!\0)|(?<=\0)[^\0]++(?<=[ -~]\n)\Z|(?<=\n\0)[ -~]{8,}(?:\Z|\n(?!\0))"
+)
+"""A short run of letters and a line feed is not enough: in UTF-16, Chinese words have such bytes."""
 _END = re.compile(r"\r\n?")
 _FILLING = "\0\x1a"
 """What some programs write behind the end of a text."""

@@ -7,17 +7,18 @@ ADVICE = (
     r"use single quotes, as in 'C:\tools\run.cmd', or write each backslash twice. Write several lines after |"
 )
 _MEANT = re.compile(r"\\[\\\"]")
-_ROOT = r"""(?:(?:^|[\s='"/])(?:[A-Za-z]:|\.\.?|~)|%\w+%|\$env:\w+|\$HOME|^/\w+)"""
-_LETTER_ESCAPE = r"\\[0abefnrtvLNP_]"
-_PROGRAM = r"\.(?i:bat|cmd|exe|jar|[cm]?js|json|md|ps1|py|sh|toml|txt|ya?ml)\b"
-_CERTAIN = re.compile(rf"{_ROOT}\\[^nrt\s]")
+_DOUBLED = "\0"
+"""Stands for a backslash that was written twice."""
+_WORD_START = r"""(?:^|[\s='"])"""
+_ROOT = rf"{_WORD_START}(?:[A-Za-z]:|%\w+%|{_DOUBLED}[\w.-]{{2,}})"
+"""A drive, a variable of cmd, or a server."""
+_CERTAIN = re.compile(rf"(?:{_ROOT}|{_WORD_START}\.\.?)\\[^nrt\s]")
 _LIKELY = re.compile(
     "|".join(
         (
             rf"{_ROOT}\\\w\w",  # C:\nodejs
-            rf"{_ROOT}/\S{{0,260}}{_LETTER_ESCAPE}\w",  # C:\\Users\nora
-            rf"\w{_LETTER_ESCAPE}[\w.\\-]{{0,260}}{_PROGRAM}(?!\()",  # node scripts\test.js
-            rf"^[\w./-]*\w(?:{_LETTER_ESCAPE}[\w./-]+)+$",  # src\tests
+            r"^\.\.?\\\w\w",  # .\new.cmd
+            rf"{_WORD_START}\.\.?\\[^n\W]\w",  # node .\test.js, but not: pip install .\npytest
         )
     )
 )
@@ -26,7 +27,8 @@ _LIKELY = re.compile(
 def has_windows_path(written: str, *, is_prose: bool) -> bool:
     r"""Whether ``written``, the source between double quotes, has a path whose backslashes YAML would eat.
 
-    In prose, ``\n``, ``\r`` and ``\t`` always are what YAML takes them for.
+    Only the start of a path tells it from a script such as ``cd x\nbuild.sh``. In prose, ``\n``, ``\r`` and ``\t``
+    always are what YAML takes them for.
     """
-    text = _MEANT.sub(lambda escape: '"' if escape[0].endswith('"') else "/", written)
+    text = _MEANT.sub(lambda escape: '"' if escape[0].endswith('"') else _DOUBLED, written)
     return "\\" in text and bool((_CERTAIN if is_prose else _LIKELY).search(text))

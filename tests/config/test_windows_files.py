@@ -20,14 +20,13 @@ PATHS = [
     r"C:\new",
     r"c:\x64\tool",
     "C:\\tools\\",
-    r"C:\\Users\nora",
     r"--config=D:\temp",
     r"\\nas\tools",
     r"%APPDATA%\npm",
     r".\run",
     r".venv\bin\python",
-    r"node scripts\test.js",
-    r"src\tests",
+    r"node .\test.js",
+    r".\new.cmd",
     r"my tools\setup",
 ]
 
@@ -44,7 +43,21 @@ def test_a_path_that_is_quoted_rightly_is_read(path):
         assert parse_document(text, "profiles.yml").value == path
 
 
-@pytest.mark.parametrize("script", ["import os\nos.sep", "for x in y:\n\tprint(x)", 'a\t"b c"\n'])
+SCRIPTS = [
+    "import os\nos.sep",
+    "for x in y:\n\tprint(x)",
+    'a\t"b c"\n',
+    "cd x\nbuild.sh",
+    "lint\ntest",
+    "pip install -e .\npytest",
+    "cd ..\r\nmake",
+    "cd ~\nmake",
+    "echo $HOME\nmake",
+    "cd C:\\work\nbuild.cmd",
+]
+
+
+@pytest.mark.parametrize("script", SCRIPTS)
 def test_a_script_keeps_its_escapes(script):
     assert parse_document(json.dumps(script), "profiles.yml").value == script
 
@@ -69,12 +82,19 @@ def test_lines_that_powershell_appended_are_read(first, mark):
         (b"A=1\nB=2" + "C=3\r\n".encode("utf-16-le"), 2),
         (b"A=1\n" + "B=2\r\n".encode("utf-16-le") + b"C=34\r\n", 2),
         ("A=1\r\n".encode("utf-16") + b"B=23\r\n", 2),
+        ("A=1\r\n".encode("utf-16") + b"B=2\nC=3\n", 2),
         ("A=1\r\nB=2\r\n".encode("utf-16") + b"C=3\r\n", 3),
     ],
 )
 def test_other_mixtures_are_refused_with_the_cause(data, line):
     with pytest.raises(NotText, match=f"from line {line} on, UTF-8 and UTF-16 .* PowerShell"):
         decoded(data)
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-be", "utf-32"])
+def test_chinese_whose_bytes_look_like_a_line_is_no_mixture(encoding):
+    text = "A=在上面\n在上面\n"
+    assert decoded(text.encode(encoding)) == text
 
 
 def test_a_byte_order_mark_does_not_hide_the_line_in_another_encoding():
