@@ -26,7 +26,7 @@ from bot.orchestrator.runtime.recovery import recover
 from bot.state.fold.evolve import FOLD_VERSION, evolve
 from bot.state.model import State
 from bot.state.snapshot import state_hash
-from bot.system.private_files import make_private
+from bot.system.private_files import make_private, make_private_folder
 
 _SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
 NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_ONE}"
@@ -86,13 +86,13 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         settings = with_saved(environment)
     companions = list_companions(settings)
     with opened_ledger(environment) as history:
-        paths = (target, *(companion.beside(target) for companion in companions))
-        for path in filter(os.path.lexists, paths):
+        for path in filter(os.path.lexists, _list_irreplaceable(companions, target)):
             raise Misconfigured(f"{path} exists already: name a new file")
         owner = history.meta("group")
         member = pbft_name(owner)
         if owner is not None and not member and not has_joined(history.meta("member"), history):
             raise Outage(f"{owner} has not copied the log yet: back up another member")
+        _make_folder_of(target)
         saved, lost = _copy_all(history, companions, target)
     with LedgerReader(target) as copy:
         tip, check = copy.tip(), copy.verify()
@@ -114,6 +114,28 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
     }
     show_result(files | {"term": tip.term, "index": tip.index} | _integrity(check))
     return 0 if check.holds else 1
+
+
+def _list_irreplaceable(companions: Sequence[Companion], target: Path) -> Iterator[Path]:
+    """List the files that a backup must not replace.
+
+    Other companions are replaced: a script that moves ``target`` and its sessions away may not know of them.
+    """
+    yield target
+    for companion in companions:
+        beside = companion.beside(target)
+        is_original = os.path.realpath(beside) == os.path.realpath(companion.source)
+        if companion.ending == "sessions" or is_original:
+            yield beside
+
+
+def _make_folder_of(target: Path) -> None:
+    try:
+        make_private_folder(target.parent)
+    except OSError as error:
+        raise Outage(
+            f"{target.parent} cannot be made: {error.strerror}. Name another folder"
+        ) from None
 
 
 def _copy_all(

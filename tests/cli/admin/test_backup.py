@@ -23,13 +23,25 @@ def test_a_file_that_exists_stays(ecos: Ecos, tmp_path: Path) -> None:
     assert (tmp_path / "old").read_text() == "precious"
 
 
-def test_a_folder_that_is_missing_is_named(ecos: Ecos, tmp_path: Path) -> None:
-    refused = ecos("log", "backup", str(tmp_path / "none/backup"))
+def test_a_folder_that_is_missing_is_made_private(ecos: Ecos, tmp_path: Path) -> None:
+    assert ecos("backup", str(tmp_path / "new/backup")).code == 0
+    assert (tmp_path / "new").stat().st_mode & 0o077 == 0
 
+    refused = ecos("backup", str(tmp_path / "new/backup/below"))
     assert refused.code == 1
-    assert refused.err.endswith(
-        "none/backup cannot be written: No such file or directory. Name another file\n"
-    )
+    assert refused.err.endswith("Name another folder\n")
+
+
+def test_a_script_may_move_the_file_and_use_its_name_again(
+    ecos: Ecos, folder: Path, tmp_path: Path
+) -> None:
+    backup = tmp_path / "backup"
+    for key in ("old", "new"):
+        write_private(folder / "app.pem", key)
+        assert ecos("backup", str(backup)).code == 0
+        backup.rename(tmp_path / key)
+
+    assert (tmp_path / "backup.app.pem").read_text() == "new"
 
 
 def test_a_damaged_ledger_is_copied_and_told(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
