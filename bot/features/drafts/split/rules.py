@@ -55,7 +55,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
         if was is None or was.draft != split.draft:
             yield from (FilePart(plan, split.draft, one.key, one.repo) for one in split.parts)
         elif split.undone and not was.undone:
-            yield from (ClosePart(plan, split.draft, one.key) for one in reversed(split.parts))
+            for part in reversed(split.parts):
+                yield ClosePart(plan, split.draft, part.key, part.repo)
 
 
 def advanced(inbound: Inbound, situation: Situation) -> Decision:

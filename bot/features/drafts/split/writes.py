@@ -64,11 +64,16 @@ class FilePart(Action):
 
 @kind("close-part")
 class ClosePart(Action):
-    """Close what ``FilePart`` filed, unless somebody has touched it."""
+    """Close what ``FilePart`` filed, unless somebody has touched it. Older logs lack the part's ``repo``."""
 
     item: IssueId
     draft: DraftId
     key: str
+    repo: RepoId | None = None
+
+    @property
+    def repositories(self) -> tuple[RepoId, ...]:
+        return self.item.repo, self.repo or self.item.repo
 
 
 @kind("part-was-there")
