@@ -120,6 +120,11 @@ class Pacer:
             waits.append(Instant(account.rested_at - (burst - 1) * limits.write_gap))
         return max(waits)
 
+    def find_end_of_limit(self, installation: InstallationId | None) -> Instant:
+        """Return until when GitHub's rate limits keep background reads back; that may be in the past."""
+        account = self._account(installation)
+        return max(account.blocked_until, account.background_from)
+
     def count_affordable_reads(self, wanted: int, now: Instant) -> float:
         """Return how many of ``wanted`` reads a minute a steady background task should make.
 

@@ -33,8 +33,8 @@ class Runner:
     """``asked``: the request for work, of any slot. ``once``: end when nothing can start without a person.
 
     ``attempts``: by slot; ``None`` while it waits. ``idle``: why. ``faults``: attempts that this machine or the agent's
-    account made impossible; with ``once``, also work that still waits after such a fault, a paused profile, and a
-    repository that ecos cannot read.
+    account made impossible; with ``once``, also work that still waits after such a fault, a paused profile, a
+    repository that ecos cannot read, and an installation that stands back.
     """
 
     def __init__(self, parts: Parts, asked: runs.Next, *, once: bool = False) -> None:
@@ -136,7 +136,7 @@ class Runner:
             self._reason = answer.reason
             self._parts.report(Event(event="idle", detail=answer.message))
         if finished:
-            self.faults += answer.reason in ("backoff", "paused", "stale")
+            self.faults += answer.reason in ("backoff", "paused", "stale", "stands-back")
             self._leaving.set()
 
     async def _attempt(self, slot: int, job: runs.Job) -> None:

@@ -7,6 +7,7 @@ import signal
 import sys
 import time
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -185,6 +186,14 @@ async def test_once_fails_for_a_profile_that_is_paused_already(lab: Lab) -> None
     code, said = await start(lab, "--once")
 
     assert (code, f"is paused. `ecos run resume {PROFILE}`" in said) == (1, True)
+
+
+@in_lab
+async def test_once_fails_while_the_installation_stands_back(lab: Lab) -> None:
+    with patch("bot.features.claims.runs.service.starting.stands_back", return_value=True):
+        code, said = await start(lab, "--once")
+
+    assert (code, "`ecos takeover`" in said) == (1, True)
 
 
 @in_lab

@@ -57,9 +57,7 @@ def _read(path: Path, environment: Mapping[str, str]) -> str:
     try:
         return path.read_text("ascii")
     except FileNotFoundError:
-        raise Outage(
-            f"no bot runs in {path.parent} (ECOS_DATA_DIR): {_advice(environment)}"
-        ) from None
+        raise Outage(f"no bot runs in {path.parent}: {_advice(environment)}") from None
     except PermissionError as error:
         raise Outage(
             f"{path}: {error.strerror}: only the bot's own user may speak to it; run this as that user"

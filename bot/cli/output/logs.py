@@ -42,9 +42,18 @@ def configure_logs(redaction: Redaction) -> None:
     )
 
 
-def hide_routine_logs() -> None:
-    """Keep only warnings and errors, for a terminal that a person reads."""
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING))
+def hide_routine_logs(*told_otherwise: str) -> None:
+    """Keep only warnings and errors, for a terminal that a person reads, without those that are ``told_otherwise``."""
+
+    def drop_told(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
+        if event.get("event") in told_otherwise:
+            raise structlog.DropEvent
+        return event
+
+    structlog.configure(
+        processors=[drop_told, *structlog.get_config()["processors"]],
+        wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING),
+    )
 
 
 def _traced(_: WrappedLogger, __: str, event: EventDict) -> EventDict:

@@ -16,7 +16,7 @@ from bot.log.outcome import Stopped
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.action_run import ActionRun, NotYet, Superseded, earliest, perform, settle
 from bot.orchestrator.act.refusal_retry import left_undone, refusal_of, still_refused
-from bot.orchestrator.act.task_builder import rested, task_of, worded
+from bot.orchestrator.act.task_builder import LEFT_TO_RIVAL, rested, task_of, worded
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.correction import outdated
@@ -237,7 +237,7 @@ class ActionWorker:
             again = Instant(context.now + context.limits.renamed)
             end = Postponed("404: its repository may have moved", again, end.uncertain)
             refused = None
-        if isinstance(end, GivenUp):
+        if isinstance(end, GivenUp) and end.reason != LEFT_TO_RIVAL:
             self._warn(action, pending, end.reason, context.warn)
         elif isinstance(end, Postponed) and not end.usual:
             self._warn(action, pending, end.reason, context.contact.warn)

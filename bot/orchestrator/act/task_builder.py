@@ -37,6 +37,8 @@ RIGHTS_TIMEOUT = 2 * HOUR
 RIGHTS_RETRY = 10 * MINUTE
 """After a start or a sleep, such an import gets this long again."""
 
+LEFT_TO_RIVAL = "it is left to another installation of ecos"
+
 
 def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) -> Task | str:
     """The task without its text, or why it cannot be done."""
@@ -47,7 +49,7 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
     if repository.installation is None:
         return "ecos is not installed in its repository"
     if stands_back(state) or _was_left_to_rival(pending, state):
-        return "it is left to another installation of ecos"
+        return LEFT_TO_RIVAL
     return Task(
         action,
         pending.action,

@@ -321,6 +321,10 @@ class Context:
         """Return how many of ``wanted`` reads a minute GitHub's limits allow a steady background task now."""
         return self._pacer.count_affordable_reads(wanted, self.now)
 
+    def find_end_of_limit(self, installation: InstallationId | None) -> Instant:
+        """Return until when GitHub's rate limits keep background reads back; that may be in the past."""
+        return self._pacer.find_end_of_limit(installation)
+
     async def send_now(self, call: Call) -> Outcome:
         """Send ``call``, which the pacer has allowed; a write only if this replica still leads."""
         if self.stopping:

@@ -12,9 +12,10 @@ from bot.log.port import Fence
 from bot.orchestrator.runtime.contact import Contact
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.scheduler import Scheduler
+from bot.orchestrator.say.wording import minute
 from bot.state.imports import progress
 from bot.state.model import State
-from bot.vocabulary import Duration, Index, Instant, RepoId, Term
+from bot.vocabulary import Duration, Index, InstallationId, Instant, RepoId, Term
 
 PATIENCE = Duration(200_000)
 """How long roll-ups wait for polling, and how long a repository may fail before nobody waits for it any more."""
@@ -68,6 +69,8 @@ class Surroundings(Protocol):
 
     def recorded(self) -> None: ...
 
+    def find_end_of_limit(self, installation: InstallationId | None) -> Instant: ...
+
 
 class Freshness:
     """The poller reports what it has read; with webhooks, the worker that fetches the missed ones does.
@@ -111,11 +114,11 @@ class Freshness:
             is_current = self._of_leader.term == context.state.term
             return dict(self._of_leader.reasons).get(repo) if is_current else UNREAD
         if contact.offline:
-            return contact.unreachable
+            return self._explain_limit(repo) or contact.unreachable
         if contact.polls and repo in contact.failing:
             return contact.failing[repo]
         if not self.is_read(repo) or contact.is_paused():
-            return self.trouble or UNREAD
+            return self._explain_limit(repo) or self.trouble or UNREAD
         return "its changes are being processed" if repo in self._undecided else None
 
     def find_staleness(
@@ -213,6 +216,15 @@ class Freshness:
         self._context.caught_up()
         for listener in self.listeners:
             listener()
+
+    def _explain_limit(self, repo: RepoId) -> str | None:
+        """Say until when a rate limit holds up the reading of ``repo``, or the listing that comes before it."""
+        context = self._context
+        installation = context.state.repositories[repo].installation
+        end = max(context.find_end_of_limit(installation), context.find_end_of_limit(None))
+        if end <= context.now:
+            return None
+        return f"GitHub's rate limit lets ecos read again at {minute(end)}"
 
     def _restart(self, since: Instant) -> None:
         self._since = since

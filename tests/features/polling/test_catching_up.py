@@ -11,13 +11,14 @@ from bot.features.claims.tools.arguments import Claim, Context, Done, Next, Read
 from bot.github.port import Answer
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.say.wording import minute
 from bot.record.clients import Ending
 from bot.vocabulary import HOUR, Duration, Instant
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import PROFILE, RunHarness
-from tests.features.polling.test_away import failing
+from tests.features.polling.test_away import Port, failing
 from tests.replica.harness import place, seeded_store
 from tests.replica.virtual import Course
 
@@ -218,3 +219,30 @@ def test_nobody_waits_for_an_import_that_keeps_failing():
         assert "502" in given_up.message
 
     assert laptop.wait(20 * MINUTE).next().job
+
+
+def test_work_that_waits_for_the_rate_limit_names_its_reset():
+    laptop = Laptop()
+    laptop.sleep(NIGHT)
+    reset = Instant((laptop.now + HOUR // 2) // MINUTE * MINUTE)
+    headers = {"x-ratelimit-remaining": "0", "x-ratelimit-reset": str(reset // 1000)}
+    with failing(Answer(403, headers, {"message": "API rate limit exceeded"})):
+        laptop.wait(MINUTE)
+
+    assert f"rate limit lets ecos read again at {minute(reset)}" in laptop.next().message
+
+
+def test_work_that_waits_for_the_reserve_of_the_rate_limit_says_so(monkeypatch):
+    laptop, send = Laptop(), Port.send
+
+    def send_with_little_left(port, call, now):
+        left = {"limit": "5000", "remaining": "900", "reset": str((now + HOUR // 2) // 1000)}
+        answer = send(port, call, now)
+        headers = {f"x-ratelimit-{name}": value for name, value in left.items()}
+        return replace(answer, headers={**answer.headers, **headers})
+
+    monkeypatch.setattr(Port, "send", send_with_little_left)
+    laptop.sleep(NIGHT)
+    laptop.wait(MINUTE)
+
+    assert "rate limit lets ecos read again at" in laptop.next().message

@@ -73,6 +73,7 @@ def test_one_goes_on_until_the_other_takes_over(user, copied):
     written = len(first.effects)
     assert count_answers(first, second, command="/ecos link #29 as part-of") == 1
     assert not [call for call in first.effects[written:] if getattr(call, "writes", False)]
+    assert not [warning for warning in first.warnings if warning.startswith("action ")]
 
     answers = first.said(CHORE)
     take_over(first)
