@@ -99,8 +99,8 @@ class Overview:
     of them are confirmed. ``outbox``: by kind.
 
     ``saved``: edits of roll-ups that a later edit made unnecessary. ``suspended``: the accounts where GitHub refuses
-    all requests. ``missed``: causes whose webhooks did not arrive. ``installed``: the repositories with ecos;
-    ``imported``: those that are fully read.
+    all requests. ``missed``: causes whose webhooks did not arrive. ``installed``: the repositories with ecos that it
+    reaches; ``imported``: those that are fully read.
     """
 
     applied: Index
@@ -126,7 +126,8 @@ class Overview:
 def overview(state: State) -> Overview:
     standing = [record for record in state.links.values() if record.stands]
     stuck = sum(waiting.parked is not None for waiting in state.waiting.values())
-    installed = sum(one.installation is not None for one in state.repositories.values())
+    homes = state.repositories.items()
+    installed = {repo for repo, home in homes if home.installation and not home.is_out_of_reach}
     kinds = Counter(codec.kind_of(type(pending.action)) for pending in state.outbox.values())
     return Overview(
         state.applied,
@@ -144,8 +145,8 @@ def overview(state: State) -> Overview:
         state.saved,
         tuple(sorted(one.login for one in state.installations.values() if one.suspended)),
         tuple(sorted(state.missed)),
-        installed,
-        installed - len(state.imports),
+        len(installed),
+        len(installed.difference(state.imports)),
         tuple(Cycle(relation, path) for relation, path in all_cycles(state)),
     )
 

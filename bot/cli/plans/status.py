@@ -22,6 +22,7 @@ from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.waits import STOPPED, waits
 from bot.record.message import StatusShown
 from bot.state.imports import scanned
+from bot.state.reach import find_out_of_reach
 from bot.state.repo_settings import masters
 from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
 from bot.system.terminal import program_name
@@ -111,6 +112,9 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
     yield f"  links       {now.links}, {now.confirmed} of them confirmed", False
     installed = f"{_count(now.installed, 'repository')} that ecos is installed in"
     yield f"  imported    {now.imported} of {installed}", now.imported < now.installed
+    for repo in sorted(find_out_of_reach(found.state)):
+        name = found.state.repositories[repo].snapshot.name
+        yield f"  hidden      {name} is out of the token's reach: see `ecos doctor`", True
     yield f"  undecided   {now.waiting}, and {now.parked} parked", bool(now.parked)
     for row in parked(found.state):
         yield f"              {row.cause}: {row.parked}", True

@@ -46,6 +46,7 @@ GROUPS: dict[str, str] = {
     Concern.NOT_PLANNED: "questions",
     Concern.DROPPED: "dropped",
     Wait.STANDS_BACK: "stands_back",
+    Wait.OUT_OF_REACH: "out_of_reach",
     Wait.PAUSED: "profiles",
     Wait.STOPPED: "stopped",
     Wait.REVIEW: "reviews",
@@ -148,7 +149,8 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     ]
     return {
         "attention": [entry_row(entry, viewer, more) for entry, more in lines],
-        "stands_back": _describe_standing_back(entries, viewer),
+        "stands_back": _describe_wait(Wait.STANDS_BACK, entries, viewer),
+        "out_of_reach": _describe_wait(Wait.OUT_OF_REACH, entries, viewer),
         **needs(viewer, entries),
         "advice": [signal_row(line.signal, viewer, line.more) for line in advice],
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
@@ -158,10 +160,10 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     }
 
 
-def _describe_standing_back(entries: Sequence[Entry], viewer: Viewer) -> str | None:
+def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str | None:
     audience = viewer.audience
     for entry in entries:
-        if entry.rule is Wait.STANDS_BACK:
+        if entry.rule is wait:
             return describe(entry, audience, language=audience.state.policy.language)
     return None
 

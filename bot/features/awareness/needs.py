@@ -16,12 +16,14 @@ from bot.features.drafts.table import OPEN, Draft
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
+from bot.record.draft import EXPIRY
 from bot.state.feature_tables.agents import agent_named
 from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.repairs import repair_of
 from bot.state.feature_tables.standing_back import stands_back
 from bot.state.model import State
+from bot.state.reach import find_out_of_reach
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Instant, IssueId, Language
 from bot.work.status import is_workable
@@ -31,6 +33,7 @@ class Wait(StrEnum):
     """The needs that are no signals. They cannot be silenced, and are in no digest."""
 
     STANDS_BACK = "stands-back"
+    OUT_OF_REACH = "out-of-reach"
     PAUSED = "paused"
     STOPPED = "stopped"
     REVIEW = "review"
@@ -42,7 +45,7 @@ class Entry:
     """A need, or a signal that is worth a look.
 
     ``key`` stays the same while the cause lasts. ``name``: of the paused profile, or of the proposed draft.
-    A paused profile, and an installation that stands back, have no ``item`` and no ``since``.
+    A paused profile, an installation that stands back, and repositories out of reach have no ``item`` and no ``since``.
     """
 
     key: str
@@ -66,6 +69,9 @@ def find_needs(
     needed = [signal for signal in found if signal.rule in NEEDS]
     entries = [_wrap_signal(signal, work) for signal in needed]
     if within is None:
+        if lost := find_out_of_reach(state.with_out_of_reach()):
+            key = _build_key(Wait.OUT_OF_REACH, *sorted(lost))
+            entries.insert(0, Entry(key, Wait.OUT_OF_REACH))
         if stands_back(state):
             entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
         entries += _find_paused_profiles(work)
@@ -115,6 +121,12 @@ def describe(
     say, state = TEXTS[language or audience.language], audience.state
     if entry.rule is Wait.STANDS_BACK:
         text = say.stands_back()
+    elif entry.rule is Wait.OUT_OF_REACH:
+        # The dashboard's state lacks these repositories, so it only counts them.
+        homes = (state.repositories[repo] for repo in find_out_of_reach(state))
+        names = sorted(str(home.snapshot.name) for home in homes)
+        count = len(find_out_of_reach(state.with_out_of_reach()))
+        text = say.out_of_reach(name=names[0] if names else "", count=count)
     elif entry.item is None:
         budget = budget_of(entry.name, state, audience.now or state.recorded_at)
         limit = None if budget.pause else budget.spent_limit
@@ -144,6 +156,8 @@ def find_proposals(
     for name, draft in sorted(OPEN.of(state).items(), key=lambda pair: (pair[1].at, pair[0])):
         if draft.item not in state.items or (within is not None and draft.item not in within):
             continue
+        if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + EXPIRY:
+            continue  # it is closed once ecos has caught up
         shown = draft.comment and draft.body and audience.words(draft.body)
         readable = all(audience.readable(cited.item) for cited in draft.cites)
         if shown and readable and not is_outdated(draft, state, audience.words):

@@ -21,9 +21,9 @@ from bot.state import imports, repo_settings
 from bot.state.backlog import import_work
 from bot.state.model import State
 from bot.state.pending import is_ahead, is_recent
-from bot.state.visibility import may_know
+from bot.state.visibility import may_know, may_know_in_reach
 from bot.text.templates import Markdown
-from bot.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind
+from bot.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind, RepoId, Visibility
 
 NAMED = 10
 """Roll-ups that are named in the proposal; the others are counted."""
@@ -49,9 +49,22 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
         task,
         text=text,
         comment=own.comment if own else None,
-        anew=not all(map(audience.may_name, named)),
+        anew=not all(_may_stay_in_history(repo, action.item, audience) for repo in named),
         plan=Pin(_pins(action.item, audience.state), ended.end if ended else None),
     )
+
+
+def _may_stay_in_history(repo: RepoId, item: IssueId, audience: Audience) -> bool:
+    """Whether earlier versions of the roll-up may go on naming ``repo``.
+
+    The readers of a thread may still know of a private repository that is only out of reach. A public one that is out
+    of reach may have become private.
+    """
+    state = audience.state
+    if not state.is_out_of_reach(repo):
+        return audience.may_name(repo)
+    was_private = state.repositories[repo].snapshot.visibility is Visibility.PRIVATE
+    return was_private and may_know_in_reach(state, repo, item.repo)
 
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:

@@ -101,6 +101,14 @@ class Audience:
     def may_name(self, repo: RepoId) -> bool:
         return _may_name(self.state, self.where, repo)
 
+    def has_lost_links(self, item: IssueId) -> bool:
+        """Whether ``item`` has a link that is hidden here only because its other end is out of reach."""
+        wider = self.state.with_out_of_reach()
+        links = (link for link in wider.links_at(item) if wider.links[link].confirmed)
+        repos = {other_end(link, item).repo for link in links}
+        lost = filter(wider.is_out_of_reach, repos)
+        return any(_may_name_in_reach(wider, self.where, repo) for repo in lost)
+
     def shown(self, item: IssueId, *, confirmed: bool = True) -> list[Link]:
         """The links at ``item`` whose other end may be named here; ``confirmed=False`` includes unconfirmed ones."""
         return [

@@ -179,6 +179,7 @@ def _status(message: StatusShown, audience: Audience) -> str:
         work=_standing(item, audience) if known else "",
     )
     notices = (
+        say.lost_links() if audience.has_lost_links(item) else "",
         _unfound(item, audience),
         _list_unfound_entries(item, audience),
         _unconfirmed(item, audience),
@@ -300,7 +301,8 @@ def _graph(message: GraphShown, audience: Audience) -> str:
     item, say = message.item, TEXTS[audience.language]
     near = mermaid.neighbourhood(item, audience)
     if not near:
-        return f"{say.nothing_to_draw(name=audience.name(item))} {say.unlinked()}"
+        why = say.lost_links() if audience.has_lost_links(item) else say.unlinked()
+        return f"{say.nothing_to_draw(name=audience.name(item))} {why}"
     drawing = mermaid.graph(item, near, audience)
     left_out = len(near) + 1 - mermaid.NODES
     return f"{drawing}\n\n{say.left_out(count=left_out)}" if left_out > 0 else drawing

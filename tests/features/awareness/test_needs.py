@@ -127,3 +127,14 @@ def test_a_scan_beside_a_bot_has_its_proposals_and_what_changed_since():
 
     assert scan(scanned_first) == {("review", "WAZAA#30"), ("proposal", "WAZAA#29")}
     assert scan(view(harness)) == {("review", "WAZAA#32"), ("proposal", "WAZAA#29")}
+
+
+def test_a_proposal_that_has_expired_needs_nobody():
+    harness = AgentHarness()
+    harness.says("anna", "WAZAA#31", "Part of #29")
+    harness.says("anna", "WAZAA#29", "/ecos docs --summary")
+    assert "proposal" in list_rules(harness)
+
+    harness.now += 21 * DAY
+
+    assert "proposal" not in list_rules(harness)

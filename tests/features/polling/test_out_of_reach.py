@@ -1,5 +1,6 @@
 """A repository that the user's token does not reach is hidden, and loses nothing for 30 days."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -7,6 +8,7 @@ import pytest
 from bot.cli.checkup.reach import check_reach
 from bot.dashboard.view import seen_by
 from bot.errors import UserMistake
+from bot.features.awareness.needs import Wait, describe, list_needs
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
 from bot.features.sessions.yjs.store import Store
 from bot.github.port import Answer
@@ -16,10 +18,11 @@ from bot.record.policy import Agent
 from bot.state import snapshot
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.reach import KEPT
-from bot.vocabulary import DAY, HOUR, RepoName
+from bot.state.views import overview
+from bot.vocabulary import DAY, HOUR, ItemState, RepoName
 from bot.work.reasons import Status
 from bot.work.status import for_readers
-from tests.dashboard.visitor import Visitor
+from tests.dashboard.visitor import Visitor, with_key
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import policy, seeded_store
@@ -164,6 +167,48 @@ def test_it_is_hidden_keeps_everything_and_is_read_when_it_returns(monkeypatch):
     assert laptop.call("ada", Context(LOCKS))["notes"][0]["text"] == "Half done"
     assert "Secret keys" in "".join(laptop.shown(PLAN))
     assert [*check_reach(laptop.state)] == []
+
+
+def test_the_operator_is_told_the_cause(monkeypatch):
+    laptop = Laptop(monkeypatch).start_with(narrow)
+    laptop.say("tom", CHORE, "/ecos status")
+    laptop.catch_up()
+
+    audience = Audience(laptop.state, laptop.history.text, "")
+    (need,) = (entry for entry in list_needs(audience) if entry.rule is Wait.OUT_OF_REACH)
+    assert "does not reach `gerivdb/Vault`" in describe(need, audience)
+    assert "does not reach" not in Visitor(laptop).html("/")
+    home = with_key(laptop).html("/")
+    assert "does not reach 1 repository" in home
+    assert "Vault" not in home
+    assert (overview(laptop.state).imported, overview(laptop.state).installed) == (2, 2)
+    assert "no links yet" not in laptop.said(CHORE)[-1]
+    assert "token does not reach" in laptop.said(CHORE)[-1]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("visibility", ["private", "public"])
+def test_a_roll_up_keeps_its_history_while_its_readers_may_know_it(monkeypatch, visibility):
+    story = STORY.replace(
+        "Vault:\n      visibility: private", f"Vault:\n      visibility: {visibility}"
+    )
+    laptop = Laptop(monkeypatch, story)
+    laptop.rewrite("anna", PLAN, f"- [ ] #31\n- [ ] {OTHER}")
+    laptop.catch_up()
+
+    def find_roll_up():
+        (comment,) = (row for row in laptop.own_comments(PLAN) if "Progress of" in row.body)
+        return comment
+
+    before = find_roll_up()
+    assert "Vault" in before.body
+    laptop.start_with(narrow).catch_up()
+    assert "Vault" not in find_roll_up().body
+    assert (find_roll_up().id == before.id) is (visibility == "private")
+
+    laptop.start_with(narrow, after=KEPT + DAY).catch_up()
+    assert not laptop.has_vault()
+    assert all(row.id != before.id for row in laptop.own_comments(PLAN))
 
 
 def test_it_is_erased_after_30_days_only_if_github_confirms_it(monkeypatch):
@@ -343,3 +388,23 @@ def test_an_issue_that_waits_to_be_filed_there_is_filed_when_it_returns(monkeypa
 
     laptop.start_with(wide).catch_up()
     assert len(laptop.world.store.issues) == issues + 1
+
+
+@pytest.mark.long
+def test_the_undoing_of_a_split_waits_for_the_repository_of_a_part(monkeypatch):
+    laptop = Laptop(monkeypatch)
+    laptop.rewrite("anna", OTHER, "- [ ] Oil the lock")
+    laptop.say("anna", OTHER, "/ecos split")
+    laptop.catch_up().catch_up()
+    (proposal,) = (row for row in laptop.own_comments(OTHER) if "Proposed issues" in row.body)
+    laptop.edit("anna", proposal.id, re.sub("(?m)^(repo\\w*): .*", r"\1: Vault", proposal.body))
+    laptop.wait(2_000)
+    laptop.say("anna", OTHER, "/ecos approve")
+    part = laptop.catch_up().catch_up().id("Vault#9")
+    assert laptop.state.items[part].state is ItemState.OPEN
+
+    laptop.start_with(narrow)
+    laptop.say("anna", OTHER, "/ecos undo split")
+    laptop.catch_up().start_with(wide).catch_up().catch_up()
+
+    assert laptop.state.items[part].state is ItemState.CLOSED
