@@ -82,6 +82,12 @@ def asks_for_approval(draft: DraftId, body: str) -> bool:
     return _asking_line(draft).search(body) is not None
 
 
+def says_closed(draft: DraftId, body: str) -> bool:
+    """Whether the line that asked for approval has been replaced."""
+    names_draft = re.search(rf"(?m)^<sub>.*`{draft}`.*</sub>", body) is not None
+    return names_draft and not asks_for_approval(draft, body)
+
+
 def _asking_line(draft: DraftId) -> re.Pattern[str]:
     return re.compile(rf"(?m)^<sub>(?=.*`/ecos approve {draft}`).*?</sub>")
 

@@ -59,6 +59,14 @@ class DraftLapsed(FeatureInbound):
     item: IssueId
 
 
+@kind("proposal-found-closed")
+class ProposalFoundClosed(FeatureInbound):
+    """The proposal says that its draft has ended, although the log does not, as after a restore."""
+
+    draft: DraftId
+    item: IssueId
+
+
 @kind("section-due")
 class SectionDue(FeatureInbound):
     """Something that the section of ``item`` depends on has changed."""
@@ -130,5 +138,6 @@ AboutDraft = (
     | DraftLapsed
     | DraftOutdated
     | PapersChecked
+    | ProposalFoundClosed
 )
 DraftInbound = AboutDraft | SectionDue | FindingsDue | MastersSeen

@@ -29,6 +29,7 @@ from bot.features.drafts.inbounds import (
     FindingsDue,
     MastersSeen,
     NotesRead,
+    ProposalFoundClosed,
     SectionDue,
 )
 from bot.features.drafts.messages import (
@@ -108,6 +109,8 @@ def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
             return NOTHING if known.body is None else _judged(inbound, situation)
         case DraftLapsed(name):
             return Decision((DraftEnded(name, Ending.EXPIRED),))
+        case ProposalFoundClosed(name):
+            return Decision((DraftEnded(name, Ending.REPLACED),))
 
 
 def _left(item: IssueId, situation: Situation) -> Iterator[Fact]:

@@ -25,6 +25,7 @@ from bot.features.drafts.inbounds import (
     FindingsDue,
     MastersSeen,
     NotesRead,
+    ProposalFoundClosed,
     SectionDue,
 )
 from bot.features.drafts.purposes import PURPOSES
@@ -50,6 +51,10 @@ def _received(
             return f"nobody approved or rejected draft {draft} of {where} in time"
         case SectionDue():
             return f"what the section of {where} rests on changed"
+
+
+def _describe_closed(found: ProposalFoundClosed, say: LogText) -> str:
+    return f"the proposal of draft {found.draft} of {say.item(found.item)} says that it has ended"
 
 
 def _of_sessions(inbound: FindingsDue | NotesRead | DraftOutdated, say: LogText) -> str:
@@ -129,6 +134,7 @@ SENTENCES = (
     LogDescription(CrewReported, _received),
     LogDescription(DraftJudged, _received),
     LogDescription(DraftLapsed, _received),
+    LogDescription(ProposalFoundClosed, _describe_closed),
     LogDescription(SectionDue, _received),
     LogDescription(FindingsDue, _of_sessions),
     LogDescription(NotesRead, _of_sessions),

@@ -1,4 +1,4 @@
-"""Watches proposals: for reactions, and for the day when they expire.
+"""Watches proposals: for reactions, for the day when they expire, and for an end that a restored log lacks.
 
 It writes what it finds to the log; the rules decide what follows.
 """
@@ -7,8 +7,10 @@ from functools import partial
 from operator import itemgetter
 
 from bot.errors import Outage
-from bot.features.drafts.inbounds import DraftJudged, DraftLapsed
+from bot.features.drafts.closing import says_closed
+from bot.features.drafts.inbounds import DraftJudged, DraftLapsed, ProposalFoundClosed
 from bot.features.drafts.table import OPEN, Draft
+from bot.github.comment import comment_call, read_comment
 from bot.github.port import Call
 from bot.github.reader import next_page
 from bot.github.thumbs import read_thumbs, thumbs_call
@@ -17,6 +19,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import restarted
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.link import Origin
 from bot.record.payload import Received
 from bot.state.pending import is_ahead
 from bot.vocabulary import HOUR, DraftId, Duration, Instant
@@ -36,20 +39,29 @@ class ProposalWatcher(FeatureWorker):
 
     async def run(self) -> None:
         changed = self._context.watch(OPEN.of)
+        inherited = set(OPEN.of(self._context.state))
         while True:
             for name, draft in sorted(OPEN.of(self._context.state).items(), key=itemgetter(0)):
                 if draft.body is not None and name not in self._looks:
                     self._looks[name] = Signal(self._context.scheduler)
-                    wait = restarted(self._context, "ProposalWatcher", partial(self._wait, name))
-                    self._context.scheduler.start(wait)
+                    wait = partial(self._wait, name, name in inherited)
+                    self._context.scheduler.start(restarted(self._context, "ProposalWatcher", wait))
             await changed.wait()
             for signal in self._looks.values():
                 signal.set()
 
-    async def _wait(self, name: DraftId) -> None:
-        """Check for reactions regularly, until the draft ends or expires."""
+    async def _wait(self, name: DraftId, is_inherited: bool) -> None:
+        """Check for reactions regularly, until the draft ends or expires.
+
+        ``is_inherited``: it is from before the start, so it may have ended since the log was backed up.
+        """
         context, look_at = self._context, None
+        is_checked = not is_inherited
         while (draft := OPEN.of(context.state).get(name)) is not None:
+            if not is_checked:
+                is_checked = await self._end_if_closed(name, draft)
+                if name not in OPEN.of(context.state):
+                    break
             lapses = Instant(max(draft.at, self._shown_at(draft)) + context.limits.expiry)
             call = self._thumbs(draft)
             if lapses <= context.now:
@@ -68,6 +80,24 @@ class ProposalWatcher(FeatureWorker):
                     continue
             await self._looks[name].wait(min(look_at or lapses, lapses))
         del self._looks[name]
+
+    async def _end_if_closed(self, name: DraftId, draft: Draft) -> bool:
+        """End a draft if its proposal is closed. Return ``False`` if GitHub did not answer."""
+        context = self._context
+        home = context.state.repositories.get(draft.item.repo)
+        if draft.comment is None or home is None or home.installation is None:
+            return True
+        proposal = Origin(draft.item, draft.comment)
+        outcome = await context.send(comment_call(home.installation, home.snapshot.name, proposal))
+        try:
+            body = read_comment(outcome)
+        except Outage:
+            return False
+        if says_closed(name, body or ""):
+            cause = f"crew:{name}:closed"
+            await self._say(cause, ProposalFoundClosed(name, draft.item))
+            await context.decided(cause)
+        return True
 
     async def _look(self, name: DraftId, first: Call) -> None:
         """Report the 👍 and 👎 reactions that were given since the draft was edited."""
@@ -104,7 +134,9 @@ class ProposalWatcher(FeatureWorker):
         """When the proposal was written; if a clock was ahead then, when the draft was asked for."""
         return draft.at if is_ahead(draft.shown_at, self._context.now) else draft.shown_at
 
-    async def _say(self, cause: str, inbound: DraftJudged | DraftLapsed) -> None:
+    async def _say(
+        self, cause: str, inbound: DraftJudged | DraftLapsed | ProposalFoundClosed
+    ) -> None:
         """Propose ``inbound`` once per term. The log drops a duplicate of an earlier term by its cause."""
         if cause not in self._said:
             self._said.add(cause)

@@ -1,4 +1,7 @@
-"""Finds the proposal of a draft that was being written when a backup was made, so that it is not repeated."""
+"""Finds a draft's proposal that the log lacks, so that it is not repeated.
+
+The draft was being written when a backup was made, or ecos stopped before it had reacted to the command.
+"""
 
 from functools import partial
 
@@ -6,6 +9,7 @@ from bot.features.drafts.closing import asks_for_approval
 from bot.features.drafts.inbounds import DraftReport, report_cause
 from bot.features.drafts.table import OPEN
 from bot.github import listing, reader
+from bot.github.own.attribution import ANOTHER
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import marker_of, reply_marker
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
@@ -17,7 +21,7 @@ from bot.vocabulary import CommentId
 
 @kind("draft-answered-before")
 class AnsweredBefore(Detail):
-    """``comment`` answered the same command. ``is_open``: it is a proposal that nobody has judged."""
+    """``comment`` answered the same command. ``is_open``: it is an own proposal that nobody has judged."""
 
     comment: CommentId
     is_open: bool
@@ -41,6 +45,8 @@ async def _find_earlier_answer(asked: Asked, asking: Asking) -> Answers:
     marker = reply_marker(action_id(report_cause(report.draft), 0))
     for comment in reversed(comments):
         body = comment.body or ""
+        if comment.author.id == ANOTHER["id"] and f"`{report.draft}`" in body:
+            return (AnsweredBefore(comment.id, is_open=False, edited=False),), ()
         if comment.author.id == asked.app.user and marker_of(body) == marker:
             edited = comment.updated_at != comment.created_at
             return (AnsweredBefore(comment.id, asks_for_approval(report.draft, body), edited),), ()
