@@ -123,7 +123,7 @@ class MistakeNoted(Message):
 
 @kind("not-run")
 class NotRun(Message):
-    """A late ``command`` did not run. ``item``: the one that changed. Without a ``command``, none of the text did."""
+    """A late ``command`` did not run. ``item``: the one that changed."""
 
     failed: ClassVar[bool] = True
 

@@ -52,7 +52,7 @@ async def test_a_draft_from_the_terminal(tmp_path: Path, observer: Observer | No
             r"\(plan and progress\).*http://.*/WAZAA/issues/29#issuecomment-\d", told.string
         )
         code, out, _ = await ecos(life.environment, "approve", "0000000f")
-        assert (code, "not clear which draft" in out) == (1, True)
+        assert (code, "no such open draft" in out) == (1, True)
 
         assert "Approved" in await said(life, replica, "approve", told[1])
         section = section_in(body(life), "link-theory")

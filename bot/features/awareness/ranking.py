@@ -9,6 +9,7 @@ from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, 
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLDS, open_question
+from bot.state.feature_tables.run_requests import lacks_label
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Instant, IssueId, Language
@@ -173,7 +174,8 @@ def sentence(
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]
     if signal.rule is Concern.UNAPPROVED:
-        values["label"] = audience.state.policy.agent_rules.label or ""
+        label = audience.state.policy.agent_rules.label
+        values["label"] = label if lacks_label(signal.item, audience.state) else ""
     if signal.rule is Concern.RUNNER:
         shown_by = evidence[0] if evidence else signal.item
         run = AGENT_RUNS.of(audience.state).get(shown_by)

@@ -228,7 +228,8 @@ def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | Mi
     """The draft that is named, or the newest one in this thread."""
     found = needs.meant_by(name, speaker.origin.item if speaker.origin else None, known)
     if len(found) != 1:
-        return MistakeNoted(MistakeKind.NO_SUCH_DRAFT, command="drafts")
+        example = found[0] if found else None
+        return MistakeNoted(MistakeKind.NO_SUCH_DRAFT, command="drafts", suggestion=example)
     if OPEN.of(known)[found[0]].body is None:
         return MistakeNoted(MistakeKind.DRAFT_UNDERWAY)
     return found[0]

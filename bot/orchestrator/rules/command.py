@@ -211,7 +211,7 @@ def _run(meant: syntax.Command, speaker: Speaker, situation: Situation) -> Answe
 
 
 def _messages(answers: Sequence[Answer]) -> tuple[Message, ...]:
-    """Why a whole text did not run is said once."""
+    """The same reason why commands did not run is said once."""
     messages: list[Message] = []
     for message in filter(None, (answered.message for answered in answers)):
         is_about_text = isinstance(message, NotRun) or message == _EDITED_UNREAD

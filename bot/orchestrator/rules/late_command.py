@@ -32,7 +32,7 @@ def refuse(command: Command, speaker: Speaker, situation: Situation) -> NotRun |
         return NotRun(Hindrance.OVERRULED, name)  # by the answer that it got
     has_run = late.earlier is EarlierAnswer.RAN
     if late.age >= OLDEST and not has_run:
-        return NotRun(Hindrance.TOO_OLD)
+        return NotRun(Hindrance.TOO_OLD, name)
     if subject.lasts is not None and late.age >= subject.lasts:
         return NotRun(Hindrance.TIME_OVER, name)
     if any(is_overruled(ran, situation.known) for ran in record(command, speaker, situation)):

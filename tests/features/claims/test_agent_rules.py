@@ -175,6 +175,20 @@ def test_what_an_agent_files_waits_for_a_person(polls: bool) -> None:
     assert asked() == []
 
 
+def test_nobody_is_told_to_set_a_label_that_is_there() -> None:
+    harness = harness_with({"approve_filed": True, "label": "ready"})
+    filed = harness.call("ada", tools.Discovered("A find", item=CHORE))["item"]
+
+    def advice() -> str:
+        audience = Audience(rest(harness).state, harness.history.text, "", now=harness.now)
+        (signal,) = (signal for signal in signals(audience) if signal.rule == "unapproved")
+        return sentence(signal, audience)
+
+    assert "set the label ready" in advice()
+    now(harness, acts.AddLabel, "renobot", filed, "ready")
+    assert "comment /ecos approve-text" in advice()
+
+
 def test_the_roster_limits_what_an_agent_takes() -> None:
     harness = harness_with({"obey_roster": True})
     other = harness.open("anna", "WAZAA", "Another chore")

@@ -325,7 +325,7 @@ def test_a_new_draft_takes_the_place_of_the_last() -> None:
     assert first not in OPEN.of(harness.state)
     harness.say("anna", "WAZAA#29", f"/ecos approve {first}")
     harness.flow()
-    assert "not clear which draft" in harness.said("WAZAA#29")[-1]
+    assert "no such open draft" in harness.said("WAZAA#29")[-1]
 
 
 def test_nobody_cared_in_time() -> None:
@@ -495,7 +495,7 @@ def test_a_word_drops_it() -> None:
     assert "was discarded" in harness.said("WAZAA#29")[-1]
     harness.say("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
     harness.flow()
-    assert harness.said("WAZAA#29")[-1].count("not clear which draft") == 1, "one sentence for both"
+    assert harness.said("WAZAA#29")[-1].count("no such open draft") == 1, "one sentence for both"
 
 
 def test_nobody_judges_what_is_not_written_yet() -> None:

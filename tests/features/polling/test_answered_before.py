@@ -1,11 +1,20 @@
 """A command that ecos has answered, in another installation or before a restore, has no second answer or draft."""
 
+from unittest.mock import patch
+
 import pytest
 
 from bot.features.drafts.table import OPEN
+from bot.lab.sandbox import acts
+from bot.orchestrator.inputs import correction
+from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import OperatorSpoke
+from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR
-from tests.features.polling.test_restore import CHORE, PLAN, Laptop
+from tests.features.polling.test_restore import CHORE, PLAN, WAZAA, Laptop
 from tests.features.standing_back.harness import Installation
 
 long = pytest.mark.long
@@ -71,3 +80,99 @@ def test_a_claim_that_ran_before_a_restore_gets_no_reply(age):
     laptop.lose("restore")
 
     assert laptop.said(CHORE) == []
+
+
+@long
+def test_a_proposal_is_an_answer_though_the_desktop_stopped_before_its_reactions():
+    laptop = Laptop("token")
+    laptop.sleep(DAY)
+    desktop = Installation(laptop).catch_up()
+    with patch.object(correction, "react", return_value=()):
+        desktop.say("anna", PLAN, "/ecos split")
+        desktop.catch_up()
+    said = list_comments(laptop)
+    laptop.now = desktop.now + DAY
+    laptop.die()
+
+    assert list_comments(laptop.catch_up().catch_up()) == said
+    assert not OPEN.of(laptop.state)
+
+
+@pytest.mark.parametrize(
+    ("verdict", "language"), [("approve", "en"), pytest.param("reject", "fr", marks=long)]
+)
+def test_a_proposal_that_was_judged_on_the_terminal_after_the_backup_is_not_open(verdict, language):
+    laptop = Laptop("token", language)
+    laptop.tell("/ecos split")
+    laptop.back_up()
+    (draft,) = OPEN.of(laptop.state)
+    laptop.propose(Received(OperatorSpoke("root", (verdict, draft))), "terminal:1")
+    before = laptop.catch_up().count_issues(), laptop.said(PLAN)
+
+    laptop.lose("restore")
+
+    assert not OPEN.of(laptop.state)
+    assert (laptop.count_issues(), laptop.said(PLAN)) == before
+
+
+@long
+def test_a_proposal_in_the_backup_that_nobody_judged_can_be_approved():
+    laptop = Laptop("token")
+    laptop.tell("/ecos split")
+    laptop.back_up()
+    before = laptop.count_issues()
+    laptop.lose("restore")
+    laptop.tell("/ecos approve")
+
+    assert laptop.count_issues() == before + 2
+
+
+@long
+def test_a_proposal_from_after_the_backup_is_unknown_and_the_replies_say_what_to_do():
+    laptop = Laptop("token")
+    laptop.tell("/ecos split")
+    (draft,) = OPEN.of(laptop.state)
+    before = laptop.count_issues()
+    laptop.lose("restore")
+    assert len(laptop.said(PLAN)) == 1
+
+    laptop.tell(f"/ecos approve {draft}")
+    assert "This installation of ecos knows no such open draft" in laptop.said(PLAN)[-1]
+    assert "`/ecos split`" in laptop.said(PLAN)[-1]
+    laptop.tell("/ecos drafts")
+    assert "`/ecos split`" in laptop.said(PLAN)[-1]
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+    assert laptop.count_issues() == before + 2
+
+
+@long
+def test_the_terminal_asks_for_a_name_if_two_drafts_are_open():
+    laptop = Laptop("token")
+    laptop.rewrite("anna", CHORE, "- [ ] Sweep the floor\n")
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos split", CHORE)
+    laptop.propose(Received(OperatorSpoke("root", ("approve",))), "terminal:1")
+    decisions = (
+        payload for payload in laptop.catch_up().payloads() if isinstance(payload, Decided)
+    )
+    facts = (fact for decision in decisions for fact in decision.facts)
+    (answer,) = (fact for fact in facts if isinstance(fact, OperatorAnswered))
+
+    audience = Audience(laptop.state, laptop.history.text, "", now=laptop.now)
+    (message,) = answer.messages
+    assert "Several drafts are open" in replies._mistake(message, audience)
+
+
+@long
+def test_the_replies_are_true_about_a_claim_and_a_split_that_a_restore_lost():
+    laptop = Laptop("token")
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+    laptop.act(acts.Assign("anna", WAZAA, 31, "anna"))
+    laptop.lose("restore")
+
+    laptop.tell("/ecos undo split")
+    assert "I have no record" in laptop.said(PLAN)[-1]
+    laptop.tell("/ecos release", CHORE)
+    assert laptop.said(CHORE)[-1].startswith("I know of no claim of")

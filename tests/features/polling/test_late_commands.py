@@ -99,10 +99,11 @@ def test_a_command_runs_for_14_days_and_then_gets_one_reply(laptop):
     assert BLOCKED in laptop.links()
     assert (PLAN, "uses", OTHER) not in laptop.links()
     (reply,) = laptop.said(PLAN)
-    assert reply == (
-        "That command did not run: I was away when it was written, and it is now more than 14 days old. "
+    assert reply.split("\n\n") == [
+        f"`/ecos {name}` did not run: I was away when it was written, and it is now more than 14 days old. "
         "If you still want it, write it in a new comment."
-    )
+        for name in ("link", "claim")
+    ]
 
 
 @pytest.mark.parametrize("closed", [CHORE, pytest.param(OTHER, marks=long)])
@@ -169,7 +170,7 @@ def test_an_approval_files_only_what_is_still_wanted(laptop, since):
     filed = len(laptop.world.store.issues) - before
     assert filed == (2 if since in ("nothing", "rejected by a stranger") else 0)
     replies = "\n".join(laptop.said(PLAN))
-    refusals = ("did not run", "Nothing was approved", "it is not open")
+    refusals = ("did not run", "Nothing was approved", "no such open draft")
     assert any(words in replies for words in refusals) == (not filed)
 
 
