@@ -1,6 +1,7 @@
 """The handlers of the tools for sessions. The rights are those on the session's issue."""
 
 import asyncio
+import dataclasses
 import re
 from typing import cast
 
@@ -150,7 +151,7 @@ class SessionTools:
     async def erase(self, caller: Caller, asked: tools.SessionErase) -> tools.SessionOutcome:
         if caller.grant == OPERATOR:  # `ecos erase` also erases what is out of reach
             repos = caller.sees | find_out_of_reach(caller.state)
-            caller = replace(caller, sees=repos, works=repos)
+            caller = dataclasses.replace(caller, sees=repos, works=repos)
         call, what = _call(caller, asked.session, SessionVerb.ERASE), asked.note.strip().lower()
         message = await _erase(caller, call, what, self._calls, self._sessions)
         return self._done(caller, call.session, message)
