@@ -169,8 +169,11 @@ class Freshness:
         if began < self.since or self.is_read(repo):
             return
         self._read.add(repo)
-        for cause, waiting in self._context.state.waiting.items():
-            if waiting.repo is not None and repo in (None, waiting.repo):
+        state = self._context.state
+        read = state.repositories if repo is None else (repo,)
+        changing = {candidate for candidate in read if can_change(candidate, state)}
+        for cause, waiting in state.waiting.items():
+            if waiting.repo is not None and waiting.repo in changing:
                 self._undecided[waiting.repo].append(cause)
         self.note_decisions()
         self.announce()
