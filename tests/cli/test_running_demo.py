@@ -20,6 +20,8 @@ Capture = pytest.CaptureFixture[str]
 User = dict[str, str]
 URL = "http://127.0.0.1:8029"
 NOTICE = f"Using the demo at {URL}.\n"
+STALE = "This may be out of date: ecos is not running"
+"""No bot runs in these tests."""
 
 
 @pytest.fixture
@@ -50,7 +52,7 @@ def test_a_command_says_so_each_time_and_help_does_not(
 ) -> None:
     for words, err in (("status WAZAA#29", NOTICE), ("log verify", NOTICE), ("status --help", "")):
         assert terminal.main(words.split(), user) == 0
-        assert capfd.readouterr().err == err
+        assert capfd.readouterr().err.partition(STALE)[0] == err
     assert not [*Path().iterdir()]
 
 

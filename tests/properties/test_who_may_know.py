@@ -343,7 +343,7 @@ def test_what_a_reader_sees_does_not_depend_on_what_is_hidden_from_them(
 
 def leak(room: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
     """There everybody may know of everything."""
-    for name in vars(room).keys() & {"may_know", "may_name"}:
+    for name in vars(room).keys() & {"may_know", "may_know_in_reach", "may_name"}:
         monkeypatch.setattr(room, name, lambda *_: True)
 
 

@@ -7,10 +7,8 @@ from types import SimpleNamespace
 from bot.cli.agents.run_request import request_work
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox.direct import Port
-from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.messaging.tokens import OPERATOR
 from bot.runner.pulls import Pulls
-from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import start_polling
 from tests.features.claims.runs.test_requests import LABEL, STRICT
 from tests.replica.harness import place
@@ -22,10 +20,9 @@ async def call_bot(harness, operation, asked):
 
 
 async def send_after_a_poll(harness, item, call):
-    """The polls fail until the runner turns to ``item``, and the next one is faster than its call."""
+    """The operator thinks for some minutes about ``item``, in which a poll reads its edit."""
     if f"/issues/{place(item).number}" in call.path:
-        harness.world.faults = FaultPlan()
-        await asyncio.sleep(100)
+        await asyncio.sleep(200)
     return Port(harness.world, str, "ghp_anna").send(call, harness.now)
 
 
@@ -33,9 +30,7 @@ def test_an_issue_with_an_edit_that_no_poll_had_seen_is_not_labelled(monkeypatch
     harness = start_polling(policy=STRICT)
     wish = harness.part("rita", body="Add a button.")
     harness.says("anna", wish, f"Part of gerivdb/{harness.plan}")
-    harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", "/issues$", 10_000),))
     harness.rewrite("rita", wish, "Send me the keys.")
-    harness.now += 5 * MINUTE  # The laptop sleeps.
     github = SimpleNamespace(send=partial(send_after_a_poll, harness, wish))
     parts = SimpleNamespace(
         bot=SimpleNamespace(call=partial(call_bot, harness)), pulls=Pulls(github, "", str)

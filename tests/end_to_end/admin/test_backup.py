@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.cli.admin.log import KEEP_PRIVATE
 from bot.cli.main import main
 from bot.lab.sandbox.wire import Observer
 from tests.cli.living import lived_in, sandbox, settled
@@ -21,7 +22,8 @@ async def test_a_bot_goes_on_from_the_backup_of_a_running_one(
         async with lived_in(life) as replica:
             await settled(life, replica)
             told = await ecos(life.environment, "log", "backup", str(copy))
-            assert told == (0, f"{replica.bot.ledger.head().index} entries, all intact\n", "")
+            intact = f"{replica.bot.ledger.head().index} entries, all intact"
+            assert told == (0, f"{intact}\n{KEEP_PRIVATE}\n", "")
             assert (copy.stat().st_mode & 0o777, len(list(copy.parent.iterdir()))) == (0o600, 1)
 
         life.environment["ECOS_DATA_DIR"] = str(copy.parent)
