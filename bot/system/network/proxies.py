@@ -32,7 +32,12 @@ def find_proxy(url: httpx.URL) -> Proxy | None:
 
 def is_exempt(url: httpx.URL) -> bool:
     """Whether ``url`` is reached without any proxy."""
-    return url.host in LOOPBACK or not getproxies() or bool(proxy_bypass(url.netloc.decode()))
+    proxies, host = getproxies(), url.netloc.decode()
+    if url.host in LOOPBACK or not proxies or proxy_bypass(host):
+        return True
+    # urllib knows no entry with a scheme, which httpx does.
+    entries = {entry.strip().lower().rstrip("/") for entry in proxies.get("no", "").split(",")}
+    return not entries.isdisjoint({f"{url.scheme}://{host}", f"{url.scheme}://{url.host}"})
 
 
 def read_proxy(kind: str) -> Proxy | None:

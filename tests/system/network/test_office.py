@@ -29,6 +29,7 @@ from bot.system.network import authorities
 from bot.system.network.clients import create_client
 from bot.system.network.failures import ConnectionBlocked
 from bot.system.network.libraries import configure_libraries
+from bot.system.network.proxies import is_exempt
 from bot.system.places import PROXY_VARIABLES
 from tests.system.network.office import (
     HOST,
@@ -141,6 +142,15 @@ def test_a_malformed_proxy_is_refused_without_repeating_it(environment, address)
     with pytest.raises(Misconfigured, match="HTTPS_PROXY is no address") as refusal:
         create_client(API)
     assert "s3cret" not in str(refusal.value)
+
+
+@pytest.mark.parametrize(
+    ("entry", "is_direct"),
+    [("git.example", True), ("https://git.example", True), ("http://git.example", False)],
+)
+def test_no_proxy_may_name_a_host_with_its_scheme(environment, entry, is_direct):
+    environment.update(HTTPS_PROXY="http://proxy.example:3128", NO_PROXY=f"other.example, {entry}")
+    assert is_exempt(httpx.URL("https://git.example/api/v3")) == is_direct
 
 
 async def test_this_machine_needs_no_proxy(environment, certificate, port):
