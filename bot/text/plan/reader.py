@@ -1,0 +1,346 @@
+"""Turns the lines and tables of a text into entries."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import groupby
+
+from bot.text.address import is_addressed, whole_row
+from bot.text.entries import Counts, Entry, EntryKind, Outline
+from bot.text.headings import Topic
+from bot.text.markdown.document import Block, Document, Line
+from bot.text.markdown.lists import (
+    find_checklist_lines,
+    find_heading_level,
+    find_marker,
+    is_introduction,
+    show_piece,
+)
+from bot.text.markdown.reader import read
+from bot.text.markdown.tasklists import unfenced
+from bot.text.mentions import Mention
+from bot.text.plain import plain
+from bot.text.plan.nesting import drop_false_goals, pass_on_dependencies
+from bot.text.plan.topics import LABEL, PLAIN, Topics
+from bot.text.plan_table import is_tracking_table, table_rows
+from bot.text.relations import Grammar
+from bot.text.roles import Named, Role, find_alternatives, is_statement, roles
+from bot.text.sentences.above import drop_lead_ins
+from bot.text.sentences.tables import tables_of
+from bot.text.unknown_roles import find_unknown_roles
+
+_STRUCK = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
+_FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
+"""A box of an issue form: "I have read the FAQ"."""
+_FINISHED = re.compile(
+    r"[✅✔✓☑]|:(?:white|heavy)_check_mark:"
+    r"|(?:^|[(\[—–:-] ?)(?:done|completed?|fait|termin[ée]e?|none|n/a|aucune?)\W{0,3}$",
+    re.IGNORECASE,
+)
+"""The mark of a plain entry that needs no more work."""
+_OF_GOALS = (Topic.WORK, Topic.PLAN, Topic.SCOPE)
+_BOXED = {Topic.EXCLUDED: Counts.NOWHERE, Topic.BLOCKERS: Counts.IN_MASTERS}
+
+
+class OutlineReader:
+    """One pass over the lines of one text."""
+
+    def __init__(self, document: Document, grammar: Grammar, limit: int, awaited: bool) -> None:
+        self.source, self.blocks = unfenced(document.source)
+        self.document = read(self.source) if self.blocks else document
+        self.grammar, self.limit, self.awaited = grammar, limit, awaited
+        self.found = Outline()
+        self.entries = self.found.entries
+        self.headings: list[tuple[int, int]] = []
+        """(level, index) of the headings that are open here, outermost first."""
+        self.topics = Topics(self.source)
+        self.open: list[tuple[int, int]] = []
+        """(depth, index) of the list entries that lines may continue, outermost first."""
+        self.stated = set[Mention]()
+        """The dependencies that continuation lines of entries state."""
+        self.criterion_number = 0
+        """The last number of criteria that are counted as ``#1``, ``#2``."""
+
+    def run(self) -> Outline:
+        lines = [one for one in self.document.lines if one.block is not Block.HTML]
+        boxed = find_checklist_lines(lines, self.source)
+        for tabled, group in groupby(lines, lambda line: line.block is Block.CELL):
+            if tabled:
+                for table in tables_of([*group], self.source):
+                    self._table(table)
+                continue
+            for line in drop_lead_ins(group, self.grammar):
+                self._line(line, boxed=line.start in boxed)
+        pass_on_dependencies(self.found)
+        drop_false_goals(self.entries)
+        work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]
+        if not work:  # a list of steps, in which such a line speaks of the issue
+            self.found.aside = [one for one in self.found.aside if one not in self.stated]
+        elif len(work) == len(lines):  # nothing but a list of items
+            self.entries[:] = (replace(one, counts=Counts.EVERYWHERE) for one in work)
+        return self.found
+
+    def _line(self, line: Line, *, boxed: bool) -> None:
+        start, end = whole_row(self.source, line.start)
+        before = self.source[start : line.start]
+        if is_addressed(self.source[start:end], self.grammar.slug):
+            return
+        marker = find_marker(line, self.source)
+        while self.open and not _goes_on(line, marker is not None, self.open[-1][0]):
+            self.open.pop()
+        named = [*roles(line, self.source, self.grammar)]
+        if self.open and not before and named and self._is_sentence(line):
+            self.open.clear()  # Markdown joins it to the last entry, but it is not indented
+        if self._is_fenced(line):
+            self.found.fenced += (one for one, _ in named)
+        if not marker and not self.open:
+            self.topics.lead_in = line.text
+        if line.block is Block.HEADING:
+            self._heading(line, named, find_heading_level(line, self.source))
+        elif self.open and self._belongs_above(line, named, marker):
+            self._more(self.open[-1][1], line, named, nested=marker is not None)
+        elif marker:
+            self.topics.leave(LABEL + line.depth)
+            if marker["box"] and self._is_criterion(line, named):
+                self._add_criterion(line, named, marker["box"])
+            else:
+                self._listed(line, named, marker["box"], boxed=boxed)
+        elif self._begins_a_phase(line):
+            self._more(len(self.entries) - 1, line, named, nested=False)
+        else:
+            self.topics.leave(LABEL)
+            self._add(EntryKind.REFERENCE, [line], named)
+            if not named and is_introduction(line, self.source):
+                self.topics.enter(LABEL, line)
+
+    def _is_sentence(self, line: Line) -> bool:
+        return line.text[:1].isupper() or is_statement(line, self.source, self.grammar)
+
+    def _begins_a_phase(self, line: Line) -> bool:
+        """Whether ``line`` is like "Blocked by #3", right below a heading such as "Phase 2"."""
+        last = self.entries[-1] if self.entries else None
+        if (
+            last is None
+            or last.kind is not EntryKind.HEADING
+            or self.topics.current is not Topic.WORK
+        ):
+            return False
+        numbered = any(map(str.isdecimal, self.source[last.start : last.end]))
+        return numbered and (
+            is_statement(line, self.source, self.grammar)
+            or Role.REQUIRED in find_unknown_roles(line, self.source, self.grammar)
+        )
+
+    def _heading(self, line: Line, named: list[Named], level: int) -> None:
+        while self.headings and self.headings[-1][0] >= level:
+            self.headings.pop()
+        if (place := self._add(EntryKind.HEADING, [line], named)) is not None:
+            self.headings.append((level, place))
+        if not self._is_fenced(line):
+            self.topics.leave(level)
+            self.topics.enter(level, line)
+
+    def _belongs_above(self, line: Line, named: list[Named], marker: re.Match[str] | None) -> bool:
+        """Whether a line inside an entry continues it instead of being a new entry."""
+        if marker is None or is_statement(line, self.source, self.grammar):
+            return True
+        if marker["box"]:
+            return False
+        only_cites = bool(named) and not _standing(named, prose=False)
+        return only_cites or self.entries[self.open[-1][1]].ticked is not None
+
+    def _is_criterion(self, line: Line, named: list[Named]) -> bool:
+        """Whether a box is a criterion. One that lists an issue is work, also under "Validation"."""
+        if self.topics.current is not Topic.CRITERIA or self._is_fenced(line):
+            return False
+        if not named or named[0][1] is not Role.FIRST or self._has_number(line):
+            return True
+        return self.source[named[0][0].end : line.end].lstrip()[:1].islower()  # "#3 is closed"
+
+    def _has_number(self, criterion: Line) -> bool:
+        """Some tools number their criteria as #1, #2."""
+        numbers = ("#1 ", f"#{self.criterion_number + 1} ")
+        return self.source.startswith(numbers, criterion.start, criterion.end)
+
+    def _add_criterion(self, line: Line, named: list[Named], box: str) -> None:
+        if named and self._has_number(line):
+            self.criterion_number = named[0][0].number
+            self.found.numbers.append(named[0][0])
+            named = named[1:]
+        if not is_statement(line, self.source, self.grammar):
+            self.found.aside += (mention for mention, _ in named)
+        place = self._add(EntryKind.TASK, [line], named)
+        if place is not None:
+            is_struck = bool(_STRUCK.match(self.source, line.start))
+            entry = self.entries[place]
+            self.entries[place] = replace(entry, ticked=box in "xX", criterion=not is_struck)
+            self.open.append((line.depth, place))
+
+    def _listed(self, line: Line, named: list[Named], box: str | None, *, boxed: bool) -> None:
+        statement = is_statement(line, self.source, self.grammar)
+        stands = _standing(named, prose=bool(box))
+        first = any(role is Role.FIRST for _, role in named)
+        if box:
+            fenced = self._is_fenced(line)
+            counts = _BOXED.get(Topic.WORK if fenced else self.topics.current, Counts.EVERYWHERE)
+            planned = True
+        else:
+            counts = (
+                Counts.NOWHERE if boxed else self.topics.count_plain_entry(sure=first or not named)
+            )
+            planned = counts is not Counts.NOWHERE and not statement
+        struck = _STRUCK.match(self.source, line.start) and not (first and "(" not in line.text)
+        if statement or struck or _FORM.match(line.text):
+            counts = Counts.NOWHERE
+        elif counts is not Counts.NOWHERE and (box or stands):
+            stuck = self.topics.current is Topic.STUCK
+            self.found.aside += (one for one, _ in named if stuck or one not in stands)
+        elif boxed and self.topics.current is Topic.WORK:
+            self.found.aside += stands
+        place = self._add(EntryKind.TASK if planned else EntryKind.REFERENCE, [line], named)
+        if place is not None and planned:
+            ticked = box in "xX" if box else None
+            unknown = find_unknown_roles(line, self.source, self.grammar)
+            leads = first or Role.FIRST in unknown
+            is_history = ticked and self.topics.current is Topic.REMARKS
+            tracks = box and leads and not is_history
+            self.entries[place] = replace(
+                self.entries[place],
+                ticked=ticked,
+                stands=stands,
+                counts=counts,
+                goal=not box and not stands and self._is_goal([line]),
+                in_passing=not leads,
+                citing=not tracks and self.topics.is_citing(explicit=leads or bool(box)),
+                unknown=Role.FIRST in unknown or (Role.APART in unknown and not first),
+            )
+            self.open.append((line.depth, place))
+        if (
+            not box
+            and not named
+            and (is_introduction(line, self.source) or len(line.text.split()) <= 2)
+        ):
+            self.topics.enter(LABEL + line.depth, line)
+
+    def _more(self, place: int, line: Line, named: list[Named], *, nested: bool) -> None:
+        """Add a further line, or a ``nested`` entry without a box, to the entry at ``place``."""
+        entry = self.entries[place]
+        is_task = entry.kind is EntryKind.TASK and not entry.criterion
+        own = _standing(named, prose=False) if is_task else ()
+        begins = nested and any(role is Role.FIRST for _, role in named)
+        stands = (*entry.stands, *(own if begins or not entry.stands else ()))
+        is_work = entry.counts is not Counts.NOWHERE and (entry.ticked is not None or stands)
+        if is_work or entry.criterion:
+            self.found.aside += (one for one, _ in named if one not in stands)
+        mentions, requires = self._mentions(named), _having(Role.REQUIRED, named)
+        self.stated.update(requires)
+        self.entries[place] = replace(
+            entry,
+            blocks=(*entry.blocks, *_having(Role.BLOCKED, named)),
+            mentions=(*entry.mentions, *mentions),
+            stands=stands,
+            requires=(*entry.requires, *requires),
+            in_passing=entry.in_passing and not begins,
+        )
+        self._note_requirements(place, line)
+
+    def _note_requirements(self, place: int, line: Line) -> None:
+        """Add the alternatives and the unknown dependencies that ``line`` states to the entry at ``place``."""
+        alternatives = [*find_alternatives(line, self.source, self.grammar)]
+        is_unknown = Role.REQUIRED in find_unknown_roles(line, self.source, self.grammar)
+        if is_unknown and self.entries[place].kind is EntryKind.HEADING:
+            self.found.phase_lines.append(range(*whole_row(self.source, line.start)))
+        if alternatives or is_unknown:
+            entry = self.entries[place]
+            self.entries[place] = replace(
+                entry,
+                alternatives=(*entry.alternatives, *alternatives),
+                requires_unknown=entry.requires_unknown or is_unknown,
+            )
+
+    def _table(self, table: Sequence[Sequence[Line]]) -> None:
+        self.open.clear()
+        topic = self.topics.current
+        other = Counts.IN_MASTERS if topic is Topic.OTHER else Counts.NOWHERE
+        counts = PLAIN.get(topic, other)
+        rows = table_rows(table, self.source, self.grammar)[1:]
+        of_work = counts is not Counts.NOWHERE and any(_standing(one.named) for one in rows)
+        citing = self.topics.is_citing(explicit=topic in PLAIN or is_tracking_table(table[0]))
+        for row in rows:
+            self.found.numbers += row.numbers
+            stands = _standing(row.named) if of_work else ()
+            goal = not stands and self._is_goal(row.cells)
+            unknown = counts is not Counts.NOWHERE and row.unknown
+            if of_work:
+                self.found.aside += (one for one, _ in row.named if one not in stands)
+            is_task = (stands and topic in PLAIN) or goal or unknown
+            kind = EntryKind.TASK if is_task else EntryKind.REFERENCE
+            place = self._add(kind, row.cells, row.named)
+            if place is not None and (stands or is_task):
+                entry = self.entries[place]
+                self.entries[place] = replace(
+                    entry,
+                    stands=stands,
+                    counts=counts,
+                    requires=(*entry.requires, *row.requires),
+                    alternatives=(*entry.alternatives, *row.alternatives),
+                    goal=goal,
+                    citing=citing,
+                    unknown=unknown,
+                    requires_unknown=entry.requires_unknown or row.requires_unknown,
+                )
+
+    def _is_goal(self, lines: Sequence[Line]) -> bool:
+        """Whether a line or row without a box and an item lists work that is still to do."""
+        if self.topics.current not in _OF_GOALS or any(
+            _FINISHED.search(line.text) for line in lines
+        ):
+            return False
+        parent = self.entries[self.open[-1][1]] if self.open else None
+        is_detail = parent is not None and parent.is_work
+        return not is_detail and not lines[-1].text.rstrip().endswith(":")
+
+    def _is_fenced(self, line: Line) -> bool:
+        return any(start <= line.start < end for start, end in self.blocks)
+
+    def _add(self, kind: EntryKind, lines: Sequence[Line], named: Sequence[Named]) -> int | None:
+        """Add an entry and return its index; ``None`` if it contains nothing to read."""
+        mentions = self._mentions(named)
+        if kind is EntryKind.REFERENCE and not mentions:
+            return None
+        seen = ("".join(show_piece(piece, self.source) for piece in one.pieces) for one in lines)
+        if not (words := plain(" · ".join(seen), self.limit)):
+            return None
+        above = self.open or self.headings
+        under = above[-1][1] if above else None
+        span = (lines[0].start, lines[-1].end)
+        requires, blocks = _having(Role.REQUIRED, named), _having(Role.BLOCKED, named)
+        self.entries.append(
+            Entry(kind, words, *span, None, mentions, under, (), requires, blocks=blocks)
+        )
+        place = len(self.entries) - 1
+        for line in lines:
+            self._note_requirements(place, line)
+        return place
+
+    def _mentions(self, named: Sequence[Named]) -> tuple[Mention, ...]:
+        other = () if self.awaited else (Role.REQUIRED, Role.NOT_MEANT)
+        return tuple(one for one, role in named if role not in other)
+
+
+def _standing(named: Sequence[Named], *, prose: bool = False) -> tuple[Mention, ...]:
+    """The items that a line stands for: those with the role ``FIRST``, else ``APART``, else ``IN_PROSE``."""
+    for wanted in (Role.FIRST, Role.APART, *((Role.IN_PROSE,) if prose else ())):
+        if found := _having(wanted, named):
+            return found
+    return ()
+
+
+def _having(wanted: Role, named: Sequence[Named]) -> tuple[Mention, ...]:
+    return tuple(one for one, role in named if role is wanted)
+
+
+def _goes_on(line: Line, listed: bool, depth: int) -> bool:
+    """Whether the line is inside an entry of this depth: a further line of it, or something below it."""
+    inside = line.depth > depth or (line.depth == depth and not listed)
+    return inside and line.block is not Block.HEADING
