@@ -54,5 +54,7 @@ def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
             yield f"`agent_rules` has no `{rule.name}` any more: agents are not bound by it now"
     if any(group not in before.trust for group in after.trust):
         yield "`trust` has a new or changed group: its repositories may now show each other's items"
+    if any(group not in before.share_code for group in after.share_code):
+        yield "`share_code` has a new or changed group: its repositories may now show each other's code"
     if after.trust_same_readers and not before.trust_same_readers:
         yield "`trust_same_readers` is on now: private repositories may show each other's items"

@@ -22,6 +22,7 @@ SERVER_ONLY = (
     "select",
     "trust",
     "trust_same_readers",
+    "share_code",
     "adopted",
     "agents",
     "people",

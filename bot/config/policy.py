@@ -43,7 +43,8 @@ def policy_in(document: Entry) -> Policy:
         aliases=keys.aliases(),
         masters=keys.masters(),
         words=keys.words(),
-        trust=tuple(_groups(keys)),
+        trust=tuple(_groups(keys, "trust")),
+        share_code=tuple(_groups(keys, "share_code")),
         trust_same_readers=bool(keys.flag("trust_same_readers")),
         blocked_label=keys.blocked_label(),
         language=keys.language() or Language.ENGLISH,
@@ -108,6 +109,7 @@ _LATER_KEYS = (
     *(b'"hold_labels":null', b'"notify_when_free":false', b'"close_issues":false'),
     b'"selection":null',
     b'"trust_same_readers":false',
+    b'"share_code":[]',
     b'"agent_rules":' + codec.dump(AgentRules()),
 )
 """With their defaults they are left out of the hash, so that older files keep theirs."""
@@ -175,19 +177,19 @@ def _words(keys: FileKeys, rows: Entry, read: Callable[[str], str], such_as: str
                     raise row.mistake(str(error)) from None
 
 
-def _group(group: Entry, keys: FileKeys) -> tuple[RepoName, ...]:
+def _group(group: Entry, keys: FileKeys, key: str) -> tuple[RepoName, ...]:
     if isinstance(group.value, str):
         raise group.mistake(
-            f"{quoted(group.value)} is not a group: trust is a list of groups, such as {_GROUPS}"
+            f"{quoted(group.value)} is not a group: {key} is a list of groups, such as {_GROUPS}"
         )
     return tuple(keys.repository(one.text(), one) for one in group.rows(_GROUPS))
 
 
-def _groups(keys: FileKeys) -> Iterator[tuple[RepoName, ...]]:
+def _groups(keys: FileKeys, key: str) -> Iterator[tuple[RepoName, ...]]:
     with keys.caught():
-        for group in keys.table["trust"].rows(_GROUPS):
+        for group in keys.table[key].rows(_GROUPS):
             with keys.caught():
-                yield _group(group, keys)
+                yield _group(group, keys, key)
 
 
 def _adopted(keys: FileKeys, owners: Sequence[str]) -> Iterator[str]:

@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.github.objects import Shape, parse, unexpected
 from bot.github.port import Call, Outcome
-from bot.github.reader import good, repository_path, spoken
+from bot.github.reader import good, repository_path, segment, spoken
 from bot.vocabulary import InstallationId, RepoName
 
 MOST_SENT = 1_000_000
@@ -27,7 +27,8 @@ def contents_call(
 ) -> Call:
     """``ref``: a branch or a commit; without it, the default branch."""
     query = () if ref is None else (("ref", ref),)
-    return Call(installation, "GET", f"{repository_path(repo)}/contents/{path}", query)
+    quoted = "/".join(map(segment, path.split("/")))
+    return Call(installation, "GET", f"{repository_path(repo)}/contents/{quoted}", query)
 
 
 def read_contents(outcome: Outcome) -> bytes | None:

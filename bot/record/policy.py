@@ -166,6 +166,8 @@ class Policy:
     agent_rules: AgentRules = AgentRules()
     trust_same_readers: bool = False
     """Whether a personal account's private items may be named wherever every reader can read them too."""
+    share_code: tuple[tuple[RepoName, ...], ...] = ()
+    """Groups of private repositories whose files may be shown to each other's readers."""
 
 
 class FileKind(StrEnum):

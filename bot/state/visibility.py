@@ -1,6 +1,6 @@
 """Which items may be named in which threads: ecos never reveals a repository to readers who cannot see it."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
 
 from bot.record.inbound import RepositorySnapshot
@@ -18,8 +18,39 @@ def may_name(
 ) -> bool:
     """Whether an item of ``named`` may be named in a thread of ``where``.
 
-    Iff it is the same repository, or ``named`` is public, or it is internal and ``where`` is internal or private in the
-    same enterprise, or every reader of ``where`` is known to read ``named``, or one trust group holds both.
+    Iff all readers of ``where`` can read ``named``, or one trust group holds both.
+    """
+    if _can_all_read(named, where, policy, repositories):
+        return True
+    return _are_in_one_group(named, where, policy.trust)
+
+
+def may_show_code(state: State, source: RepoId, where: RepoId) -> bool:
+    """Tell whether the files of ``source`` may be shown to the readers of ``where``.
+
+    They may if all of them can read ``source``, or if neither is public and ``share_code`` joins the two. ``trust`` is
+    not enough, and the code of a repository that may not be named is never shown.
+    """
+    if not may_know(state, source, where):
+        return False
+    home, here = state.repositories[source].snapshot, state.repositories[where].snapshot
+    if _can_all_read(home, here, state.policy, state.repositories):
+        return True
+    if here.visibility is Visibility.PUBLIC:
+        return False
+    return _are_in_one_group(home, here, state.policy.share_code)
+
+
+def _can_all_read(
+    named: RepositorySnapshot,
+    where: RepositorySnapshot,
+    policy: Policy,
+    repositories: Mapping[RepoId, Repository],
+) -> bool:
+    """Tell whether all readers of ``where`` can read ``named``.
+
+    They can if it is the same repository, or ``named`` is public, or it is internal and ``where`` is internal or
+    private in the same enterprise, or every reader of ``where`` is known to read ``named``.
     """
     if named.id == where.id or named.visibility is Visibility.PUBLIC:
         return True
@@ -32,7 +63,13 @@ def may_name(
         readers = _get_readers(where, policy, repositories)
         if readers and set(readers).issubset(_get_readers(named, policy, repositories)):
             return True
-    return any(is_in_group(named, group) and is_in_group(where, group) for group in policy.trust)
+    return False
+
+
+def _are_in_one_group(
+    first: RepositorySnapshot, second: RepositorySnapshot, groups: Iterable[tuple[RepoName, ...]]
+) -> bool:
+    return any(is_in_group(first, group) and is_in_group(second, group) for group in groups)
 
 
 def _get_readers(

@@ -1,6 +1,7 @@
-"""The files of a commit."""
+"""The commits of the default branch, and the files of a commit."""
 
 from base64 import encodebytes
+from pathlib import PurePosixPath
 from typing import Literal
 from urllib.parse import quote
 
@@ -8,6 +9,7 @@ from bot.lab.sandbox.call import Call, Outcome
 from bot.lab.sandbox.model.commits import blob, found, sha_of
 from bot.lab.sandbox.model.records import Commit
 from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 
@@ -32,6 +34,67 @@ def show(call: Call) -> Outcome:
     if not names:
         raise not_found()
     return Outcome(200, [_child(call, ref, commit, below + name) for name in sorted(names)])
+
+
+def list_commits(call: Call) -> Outcome:
+    """List the default branch's commits, the newest first."""
+    commits = []
+    commit = found(call.listed, call.repo, "HEAD")
+    while commit is not None:
+        commits.append(commit)
+        commit = call.listed.commits.get(commit.parent or "")
+    return paged(call, commits, lambda commit: _describe_commit(call, commit))
+
+
+def _describe_commit(call: Call, commit: Commit) -> Json:
+    api, page = api_url(call.store, call.repo), web_url(call.store, call.repo)
+    tree = sha_of(f"tree/{commit.sha}")
+    return {
+        "sha": commit.sha,
+        "node_id": f"C_{commit.sha}",
+        "url": f"{api}/commits/{commit.sha}",
+        "html_url": f"{page}/commit/{commit.sha}",
+        "comments_url": f"{api}/commits/{commit.sha}/comments",
+        "commit": {
+            "url": f"{api}/git/commits/{commit.sha}",
+            "author": None,
+            "committer": None,
+            "message": commit.message,
+            "comment_count": 0,
+            "tree": {"sha": tree, "url": f"{api}/git/trees/{tree}"},
+        },
+        "author": None,
+        "committer": None,
+        "parents": [
+            {"sha": parent, "url": f"{api}/commits/{parent}"}
+            for parent in filter(None, (commit.parent, commit.merges))
+        ],
+    }
+
+
+def show_tree(call: Call) -> Outcome:
+    """List the files and folders of a commit; without ``recursive``, only those at the top."""
+    commit = found(call.listed, call.repo, call.args["ref"])
+    if commit is None or not commit.files:
+        raise not_found()
+    folders = {str(folder) for path in commit.files for folder in PurePosixPath(path).parents}
+    paths = sorted({*commit.files, *folders} - {"."})
+    if "recursive" not in call.query:
+        paths = [path for path in paths if "/" not in path]
+    entries = [_describe_tree_entry(call, commit, path) for path in paths]
+    url = f"{api_url(call.store, call.repo)}/git/trees/{commit.sha}"
+    return Outcome(200, {"sha": commit.sha, "url": url, "tree": entries, "truncated": False})
+
+
+def _describe_tree_entry(call: Call, commit: Commit, path: str) -> Json:
+    content = commit.files.get(path)
+    entry: Json
+    if content is None:
+        entry = {"mode": "040000", "type": "tree", "sha": sha_of(f"{commit.sha}/{path}")}
+    else:
+        entry = {"mode": "100644", "type": "blob", "sha": blob(content), "size": len(content)}
+    url = f"{api_url(call.store, call.repo)}/git/{entry['type']}s/{entry['sha']}"
+    return {"path": path, **entry, "url": url}
 
 
 def _child(call: Call, ref: str, commit: Commit, path: str) -> Json:

@@ -1,4 +1,4 @@
-"""Of GitHub's GraphQL API, only ``minimizeComment``, editors and review threads. Its errors have the status 200."""
+"""Of GitHub's GraphQL API, only ``minimizeComment``, editors, threads and files. Its errors have the status 200."""
 
 import re
 from base64 import urlsafe_b64decode
@@ -7,13 +7,14 @@ from dataclasses import replace
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed, reaches
 from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.comments import minimize_comment
+from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id
 from bot.record.comment import CommentKind, comment_id, comment_of
-from bot.vocabulary import ItemKind, Permission
+from bot.vocabulary import ItemKind, Permission, RepoName
 
 _MINIMIZE = re.compile(
     r"mutation\(\$id:ID!\)\{minimizeComment\(input:\{subjectId:\$id,classifier:OUTDATED\}\)"
@@ -27,6 +28,12 @@ _THREADS = (
     "query($id:ID!){node(id:$id){...onPullRequestReviewComment{pullRequest{"
     "reviewThreads(last:100){nodes{isResolvedcomments(first:100){nodes{id}}}}}}}}"
 )
+_FILES = re.compile(
+    r"query\(\$owner:String!,\$name:String!(?:,\$f\d+:String!)+\)\{repository\(owner:\$owner,name:\$name\)"
+    r"\{(?:(f\d+):object\(expression:\$\1\)\{\.\.\.onBlob\{textisTruncated\}\})+\}\}"
+)
+_MOST_TEXT = 512_000
+"""Bytes of a file after which GitHub cuts its text."""
 _COMMENTS = {
     "IC": CommentKind.COMMENT,
     "PRR": CommentKind.REVIEW,
@@ -40,9 +47,12 @@ def answer(call: Call) -> Outcome:
         return Outcome(200, {"data": {"nodes": [_text(call, node) for node in variables["ids"]]}})
     if query == _THREADS and isinstance(variables, dict):
         return Outcome(200, {"data": {"node": _threads(call, variables["id"])}})
+    if _FILES.fullmatch(query) and isinstance(variables, dict):
+        return _show_files(call, variables)
     if not _MINIMIZE.fullmatch(query) or not isinstance(variables, dict):
         raise Refusal(
-            422, "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, editors and threads"
+            422,
+            "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, editors, threads and files",
         )
     store, node = call.store, variables.get("id")
     one = next((one for one in store.comments.values() if node_id("IC", one.id) == node), None)
@@ -52,6 +62,27 @@ def answer(call: Call) -> Outcome:
         return _error("FORBIDDEN", "Resource not accessible by integration")
     done = {"data": {"minimizeComment": {"clientMutationId": None}}}
     return changed(minimize_comment(store, call.by, one), 200, done)
+
+
+def _show_files(call: Call, variables: dict[str, str]) -> Outcome:
+    """Give the text of each file that a variable names as ``COMMIT:PATH``."""
+    repo = call.store.repository_named(RepoName(variables["owner"], variables["name"]))
+    if repo is None or not can_see(call.store, call.caller, repo):
+        return _error("NOT_FOUND", "Could not resolve to a Repository", "repository")
+    if isinstance(call.caller, AsInstallation) and "contents" not in call.caller.token.permissions:
+        return _error("FORBIDDEN", "Resource not accessible by integration", "repository")
+    files: Json = {}
+    for name in variables.keys() - {"owner", "name"}:
+        ref, _, path = variables[name].partition(":")
+        commit = found(call.listed, repo, ref)
+        content = commit.files.get(path) if commit else None
+        files[name] = None if content is None else _describe_blob(content)
+    return Outcome(200, {"data": {"repository": dict(sorted(files.items()))}})
+
+
+def _describe_blob(content: bytes) -> Json:
+    text = None if b"\0" in content else content[:_MOST_TEXT].decode(errors="replace")
+    return {"text": text, "isTruncated": len(content) > _MOST_TEXT}
 
 
 def _node(call: Call, node: str) -> Comment | Issue | None:
@@ -108,6 +139,6 @@ def _may(call: Call, kind: ItemKind) -> bool:
     return held == "write" and reaches(call.store, call.caller, call.repo)
 
 
-def _error(kind: str, message: str) -> Outcome:
-    error = {"type": kind, "path": ["minimizeComment"], "message": message}
-    return Outcome(200, {"data": {"minimizeComment": None}, "errors": [error]})
+def _error(kind: str, message: str, field: str = "minimizeComment") -> Outcome:
+    error = {"type": kind, "path": [field], "message": message}
+    return Outcome(200, {"data": {field: None}, "errors": [error]})

@@ -100,7 +100,7 @@ def _parents(store: Store, sha: str) -> Iterator[str]:
 def found(store: Store, repo: Repository, ref: str) -> Commit | None:
     """The commit that a SHA or the name of a branch means; None if the repository does not have it."""
     ref = ref.removeprefix("refs/").removeprefix("heads/")
-    if ref in (repo.default_branch, tip(store, repo.id)):
+    if ref in ("HEAD", repo.default_branch, tip(store, repo.id)):
         empty = Commit(
             tip(store, repo.id),
             None,
