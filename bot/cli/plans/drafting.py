@@ -13,7 +13,8 @@ from bot.cli.client.loopback import ready, speak
 from bot.cli.client.remote import as_operator, with_long_deadline
 from bot.cli.operations import exit_code
 from bot.cli.output.formatting import bare, show, unmarked, wants_json
-from bot.cli.output.markdown import on_terminal, show_markdown
+from bot.cli.output.markdown import show_markdown
+from bot.cli.plans.proposal_table import show_draft
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.parser import parse_line
 from bot.config.messaging import CREWS
@@ -72,9 +73,8 @@ def show_reply(reply: Reply) -> None:
     elif reply.get("waiting"):
         show(reply["message"], err=True)
     else:
-        whole = f"{reply.get('text', '')}\n\n{reply['message']}".strip()
         show("")
-        show_markdown(whole if on_terminal() else unmarked(whole))
+        show_draft(f"{reply.get('text', '')}\n\n{reply['message']}")
 
 
 def docs(environment: Mapping[str, str], words: Sequence[str]) -> Reply:

@@ -16,6 +16,7 @@ from bot.dashboard.translation import message
 from bot.features.drafts.handlers import JUDGING
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.split import comment
+from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.table import OPEN
 from bot.record.draft import Purpose
 from bot.vocabulary import DraftId
@@ -54,9 +55,10 @@ def _shown(text: str, purpose: Purpose, pages: str) -> Data:
     if purpose is not Purpose.SPLIT:
         return {"html": as_html(text, pages), "issues": [], "unticked": []}
     read, introduction = comment.read(text), text.partition("\n- [")[0]
+    needs = inherit_needs({issue.key: issue.needs for issue in read.issues}, read.unticked_needs)
     return {
         "html": as_html(re.sub(r"\A#.*", "", introduction), pages),
-        "issues": [asdict(one) for one in read.issues],
+        "issues": [asdict(issue) | {"needs": needs[issue.key]} for issue in read.issues],
         "unticked": sorted(read.unticked),
     }
 

@@ -22,12 +22,11 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
-from bot.record.kind import Fact, kind
-from bot.record.link import Provenance
+from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
 from bot.record.snapshots import RepositorySnapshot
-from bot.state.feature_tables.plans import TRACKED
+from bot.state.feature_tables.plans import TRACKED, TrackingChanged
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_files
@@ -48,13 +47,6 @@ class Track(Command):
 @dataclass(frozen=True, slots=True)
 class Untrack(Command):
     target: Mention | None = None
-
-
-@kind("tracking-changed")
-class TrackingChanged(Fact):
-    item: IssueId
-    tracked: bool
-    provenance: Provenance
 
 
 class Outcome(StrEnum):

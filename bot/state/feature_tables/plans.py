@@ -4,6 +4,8 @@ from functools import partial
 
 from bot.frozen import dataclass, replace
 from bot.record.fact import EntriesRead, PlanEntry, PlanOrdering
+from bot.record.kind import Fact, kind
+from bot.record.link import Provenance
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
 from bot.vocabulary import Index, Instant, IssueId, TextId
@@ -95,7 +97,7 @@ def _served_moved(known: Served, item: IssueId, to: IssueId) -> Served:
 
 SERVED = FeatureTable("served", IssueId, Served, moved=_served_moved)
 TRACKED = FeatureTable("tracked", IssueId, bool, whole=True, carried=unless_newer)
-"""The master issues that were made by ``/ecos track``, not by a file."""
+"""The master issues that were made by ``/ecos track`` or a split, not by a file."""
 DIGESTS = FeatureTable("digests", IssueId, Instant, carried=unless_newer)
 """When the next digest is due in a thread."""
 
@@ -112,3 +114,10 @@ def read(branch: State, fact: EntriesRead, index: Index) -> None:
         ENTRIES.put(branch, fact.item, entries, index)
     else:
         ENTRIES.drop(branch, fact.item, index)
+
+
+@kind("tracking-changed")
+class TrackingChanged(Fact):
+    item: IssueId
+    tracked: bool
+    provenance: Provenance

@@ -8,7 +8,8 @@ from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.inbounds import DraftJudged
 from bot.features.drafts.needs import approved_in
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.facts import SPLITS, Part, SplitApproved
+from bot.features.drafts.split.facts import SPLITS, Part, SplitApproved, without_local_login
+from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.split.texts import Mistake, SplitRefused
 from bot.features.drafts.split.verify import Flaw, Problem, item_named, verify
 from bot.features.drafts.stamps import stamp
@@ -25,8 +26,9 @@ from bot.record.inbound import CommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import ENTRIES, TrackingChanged
 from bot.state.model import State
+from bot.state.repo_settings import masters
 from bot.text.markdown.blocks import line_at
 from bot.text.relations import grammar
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
@@ -74,7 +76,11 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
         mistakes.append(Mistake("", "underway"))
     if mistakes:
         return SplitRefused(name, tuple(mistakes[:NAMED]))
-    return (SplitApproved(draft.item, name, approved.body, by, found.parts),)
+    approver = without_local_login(by)
+    split = SplitApproved(draft.item, name, approved.body, approver, found.parts)
+    if draft.item in masters(situation.known):
+        return (split,)
+    return split, TrackingChanged(draft.item, tracked=True, provenance=approver)
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:
@@ -110,6 +116,8 @@ def _parts(
 
     def wrong(key: str, what: str, value: str) -> Mistake:
         at = comment.place_of(value, key, words[version])
+        if at < 0 and value:  # It is inherited from an unticked issue above.
+            at = words[version].find(value)
         return Mistake(key, what, words=Span(version, at, at + len(value)) if at >= 0 else None)
 
     def named(problem: Problem) -> list[Mistake]:
@@ -144,14 +152,17 @@ def _values(problem: Problem, read: comment.Read, audience: Audience) -> Iterato
         if problem.flaw is Flaw.REPOSITORY:
             yield problem.flaw.value, issue.repository
         elif problem.flaw is Flaw.UNKNOWN_ITEM:
-            unknown = (one for one in issue.needs if not (one in keys or item_named(one, audience)))
+            needs = inherit_needs({issue.key: issue.needs}, read.unticked_needs)[issue.key]
+            unknown = (one for one in needs if not (one in keys or item_named(one, audience)))
             yield from (("needs", one) for one in unknown)
 
 
 def _proposed(read: comment.Read) -> Iterator[ProposedIssue]:
-    absent = {*read.unticked, *read.unreadable}
+    """Yield the ticked issues. Each inherits the blockers of the unticked ones that it needs."""
+    absent = read.unticked_needs | dict.fromkeys(read.unreadable, ())
+    inherited = inherit_needs({issue.key: issue.needs for issue in read.issues}, absent)
     for one in read.issues:
-        needs = tuple(name for name in one.needs if name not in absent)
+        needs = inherited[one.key]
         yield ProposedIssue(one.key, one.repository, one.title, one.body, one.skills, needs, "", ())
 
 

@@ -44,13 +44,21 @@ class Read:
     """``unticked``: the keys of the issues that are not wanted, also those whose line was deleted.
 
     ``unreadable``: the keys of wanted issues that cannot be read; empty for a ticked line without a key. ``strange``:
-    for such a key, the line of its block that is no field or repeats one.
+    for such a key, the line of its block that is no field or repeats one. ``unticked_issues``: those of
+    ``unticked`` whose block can be read.
     """
 
     issues: tuple[Written, ...]
     unticked: frozenset[str]
     unreadable: tuple[str, ...]
     strange: tuple[tuple[str, str], ...] = ()
+    unticked_issues: tuple[Written, ...] = ()
+
+    @property
+    def unticked_needs(self) -> dict[str, tuple[str, ...]]:
+        """What each unticked issue needs; nothing if its block is gone."""
+        stated = {issue.key: issue.needs for issue in self.unticked_issues}
+        return {key: stated.get(key, ()) for key in self.unticked}
 
 
 def row(issue: Written, *, ticked: bool) -> str:
@@ -81,7 +89,7 @@ def how_to_edit(say: Macros, language: Language) -> str:
 
 def read(text: str) -> Read:
     titles, blocks = dict[str, list[str]](), dict[str, list[list[str]]]()
-    unticked, unreadable, under = set[str](), list[str](), ""
+    unticked, unreadable, under = dict[str, str](), list[str](), ""
     for piece in _pieces(text):
         if isinstance(piece, list):
             blocks.setdefault(under, []).append(piece)
@@ -90,7 +98,7 @@ def read(text: str) -> Read:
         elif box := _BOX.match(piece):
             found = _ROW.fullmatch(box[2].strip())
             if box[1] == " ":
-                unticked.add(found[1] if found else "")
+                unticked |= {found[1]: found[2]} if found else {}
             elif found:
                 titles.setdefault(found[1], []).append(found[2])
             else:
@@ -100,7 +108,9 @@ def read(text: str) -> Read:
     unwanted = frozenset({*unticked, *blocks} - {"", *titles})
     written = tuple(one for one in issues.values() if isinstance(one, Written))
     strange = tuple((key, one) for key, one in issues.items() if isinstance(one, str))
-    return Read(written, unwanted, tuple(dict.fromkeys(unreadable)), strange)
+    left = (_issue(key, [unticked.get(key, "")], blocks.get(key, [])) for key in sorted(unwanted))
+    unticked_issues = tuple(issue for issue in left if isinstance(issue, Written))
+    return Read(written, unwanted, tuple(dict.fromkeys(unreadable)), strange, unticked_issues)
 
 
 def _pieces(text: str) -> Iterator[str | list[str]]:

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 
 from bot.frozen import dataclass, replace
+from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
@@ -49,6 +50,11 @@ class Split:
 
     def part(self, key: str) -> Part:
         return next(one for one in self.parts if one.key == key)
+
+
+def without_local_login(by: Provenance) -> Provenance:
+    """Call the person at the terminal "operator", since issues name who approved them."""
+    return replace(by, login=KEY_HOLDER.login) if by.by == OPERATOR else by
 
 
 def _moved(split: Split, item: IssueId, to: IssueId) -> Split:

@@ -13,6 +13,7 @@ from bot.features.drafts.split.facts import (
     Split,
     SplitEnded,
     SplitUndone,
+    without_local_login,
 )
 from bot.features.drafts.split.texts import SplitReported, SplitUndoing
 from bot.features.drafts.split.writes import ClosePart, FilePart
@@ -141,9 +142,8 @@ def _acts(item: IssueId, known: State) -> Iterator[Act]:
 def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
     split = SPLITS.of(situation.known)[act.item]
     filed = tuple(one.item for one in split.parts if one.item)
-    return Answer(
-        SplitUndoing(split.draft, act.item, filed), (SplitUndone(act.item, speaker.provenance),)
-    )
+    undone = SplitUndone(act.item, without_local_login(speaker.provenance))
+    return Answer(SplitUndoing(split.draft, act.item, filed), (undone,))
 
 
 NEEDS = Needs(_keys)

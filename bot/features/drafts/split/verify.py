@@ -1,6 +1,6 @@
 """Verifies a proposal against the plan and the state. Pure.
 
-An issue with a flaw is dropped, and those that needed it lose only that dependency. A repository or item that the
+An issue with a flaw is dropped, and those that needed it inherit its blockers. A repository or item that the
 plan's readers may not see has the same flaw as one that does not exist.
 """
 
@@ -24,6 +24,7 @@ from bot.crews.proposal import (
     Proposal,
     ProposedIssue,
 )
+from bot.features.drafts.split.inheritance import inherit_needs, list_skipped
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
@@ -37,7 +38,7 @@ from bot.text.plain import borrowed, plain
 from bot.text.relations import Grammar
 from bot.text.skills import skill_in
 from bot.text.tfidf import Index, terms
-from bot.vocabulary import IssueId, RepoId, RepoName
+from bot.vocabulary import FactId, IssueId, RepoId, RepoName
 from bot.work.endings import is_dropped
 from bot.work.graph import reached
 from bot.work.plan import progress
@@ -102,6 +103,8 @@ class Checked:
     repo: RepoId
     after: tuple[str, ...]
     waits_for: tuple[IssueId, ...]
+    skipped_lines: tuple[FactId, ...] = ()
+    """The lines of the dropped issues that it needed. It waits for what they require."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,7 +147,8 @@ def verify(
     after = {key: [one for one in checked.after if one in kept] for key, checked in kept.items()}
     cyclic = [key for key in kept if any(key in _below(one, after) for one in after[key])]
     problems += (Problem(key, Flaw.CYCLE) for key in cyclic)
-    issues = _ordered({key: one for key, one in kept.items() if key not in cyclic})
+    sound = {key: one for key, one in kept.items() if key not in cyclic}
+    issues = _ordered(verifier.pass_on_blockers(proposal.issues, sound, problems))
     covered = {line for one in issues for line in one.issue.lines}
     reasons = {one.line: verifier.reason(one.why) for one in proposal.left_out}
     left_out = tuple(
@@ -157,6 +161,22 @@ def verify(
     unexplained = (one.line for one in left_out if by_model and not (one.why or one.line in meant))
     problems += (Problem(line, Flaw.UNCOVERED) for line in unexplained)
     return Verified(issues, left_out, tuple(dict.fromkeys(problems)))
+
+
+def drop_issue(key: str, issues: Sequence[Checked], audience: Audience) -> list[Checked]:
+    """Return the verified ``issues`` without one. Those that needed it inherit its blockers."""
+    dropped = next(checked for checked in issues if checked.issue.key == key)
+    rest: list[Checked] = []
+    for heir in issues:
+        if key in heir.after:
+            after = tuple(dict.fromkeys(own for own in (*heir.after, *dropped.after) if own != key))
+            known = (it for it in dropped.waits_for if may_know(audience.state, it.repo, heir.repo))
+            items = tuple(dict.fromkeys((*heir.waits_for, *known)))
+            issue = replace(heir.issue, needs=(*after, *map(str, map(audience.short, items))))
+            rest.append(replace(heir, issue=issue, after=after, waits_for=items))
+        elif heir is not dropped:
+            rest.append(heir)
+    return rest
 
 
 def destinations(plan: IssueId, audience: Audience) -> list[RepoId]:
@@ -224,13 +244,42 @@ class _Verifier:
             yield Problem(issue.key, flaw)
         repo = repository_named(issue.repository, self._audience)
         for name in issue.needs[:MOST_NEEDS]:
-            if name in self._keys:
-                continue
-            item = item_named(name, self._audience)
-            if item is None or (repo is not None and not may_know(self._state, item.repo, repo)):
-                yield Problem(issue.key, Flaw.UNKNOWN_ITEM)
-            elif self._brief.target in {item, *reached(item, self._audience.work.awaited)}:
-                yield Problem(issue.key, Flaw.CYCLE, item)
+            if problem := self._check_need(issue.key, name, repo):
+                yield problem
+
+    def _check_need(self, key: str, name: str, repo: RepoId | None) -> Problem | None:
+        """Say why the issue ``key`` in ``repo`` cannot wait for ``name``, if it cannot."""
+        if name in self._keys:
+            return None
+        item = item_named(name, self._audience)
+        if item is None or (repo is not None and not may_know(self._state, item.repo, repo)):
+            return Problem(key, Flaw.UNKNOWN_ITEM)
+        if self._brief.target in {item, *reached(item, self._audience.work.awaited)}:
+            return Problem(key, Flaw.CYCLE, item)
+        return None
+
+    def pass_on_blockers(
+        self,
+        proposed: Sequence[ProposedIssue],
+        kept: Mapping[str, Checked],
+        problems: Sequence[Problem],
+    ) -> dict[str, Checked]:
+        """Let the ``kept`` issues wait for what the dropped ones needed, and for open items that those repeat."""
+        audience = self._audience
+        dropped = {issue.key: issue for issue in proposed if issue.key not in kept}
+        absent = {key: issue.needs[:MOST_NEEDS] for key, issue in dropped.items()}
+        for problem in problems:
+            if problem.flaw is Flaw.DUPLICATE and problem.item and audience.open(problem.item):
+                absent[problem.key] += (str(audience.short(problem.item)),)
+        inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
+        heirs: dict[str, Checked] = {}
+        for key, heir in kept.items():
+            needs = [name for name in inherited[key] if not self._check_need(key, name, heir.repo)]
+            skipped = list_skipped(heir.issue.needs, absent)
+            lines = tuple(line for gone in skipped for line in dropped[gone].lines)
+            checked = self.checked(replace(heir.issue, needs=tuple(needs[:MOST_NEEDS])))
+            heirs[key] = replace(checked, skipped_lines=lines)
+        return heirs
 
     def checked(self, issue: ProposedIssue) -> Checked:
         """For an issue without problems. Names are then written as ecos writes them."""
@@ -417,17 +466,14 @@ def _below(key: str, after: Mapping[str, Sequence[str]]) -> set[str]:
 
 
 def _ordered(issues: Mapping[str, Checked]) -> tuple[Checked, ...]:
-    """In the proposal's order as far as dependencies allow, and without those on dropped issues."""
+    """In the proposal's order as far as dependencies allow."""
     placed: dict[str, Checked] = {}
 
     def place(key: str) -> None:
-        one = issues[key]
-        after = tuple(other for other in one.after if other in issues)
-        for other in after:
+        for other in issues[key].after:
             if other not in placed:
                 place(other)
-        needs = (*after, *one.issue.needs[len(one.after) :])
-        placed.setdefault(key, replace(one, issue=replace(one.issue, needs=needs), after=after))
+        placed.setdefault(key, issues[key])
 
     for key in issues:
         place(key)

@@ -15,7 +15,15 @@ from bot.features.drafts.split import comment
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.split.texts import TEXTS, problem
 from bot.features.drafts.split.titles import title_of
-from bot.features.drafts.split.verify import MOST_NEEDS, Checked, Flaw, Problem, Verified, verify
+from bot.features.drafts.split.verify import (
+    MOST_NEEDS,
+    Checked,
+    Flaw,
+    Problem,
+    Verified,
+    drop_issue,
+    verify,
+)
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
@@ -123,7 +131,8 @@ class _Writer:
 
     def _with_requirements(self, one: Checked) -> Checked:
         """It also waits for what its lines require."""
-        audience, starts = self._audience, {*map(self._starts.get, one.issue.lines)}
+        audience, lines = self._audience, (*one.issue.lines, *one.skipped_lines)
+        starts = {*map(self._starts.get, lines)}
         entries = (it for it in audience.work.entries(self._brief.target) if it.start in starts)
         more = sorted({item for entry in entries for item in entry.requires} - {*one.waits_for})
         issue = replace(one.issue, needs=(*one.issue.needs, *map(str, map(audience.short, more))))
@@ -133,10 +142,10 @@ class _Writer:
         """``doubts``: for the key of an issue, existing work that may be the same."""
         issues, problems = [*map(self._with_requirements, verified.issues)], [*verified.problems]
         for one in tuple(issues):
-            written = self._written(one, issues)
-            shown = f"{comment.row(written, ticked=True)}\n\n{self._block(one, issues, {})}"
+            written = self._written(one)
+            shown = f"{comment.row(written, ticked=True)}\n\n{self._block(one, {})}"
             if flaw_of(shown) is not None:  # it would make each edit of the proposal invalid
-                issues.remove(one)
+                issues = drop_issue(one.issue.key, issues, self._audience)
                 problems.append(Problem(one.issue.key, Flaw.MARKUP))
         while issues:
             parts = (
@@ -153,30 +162,29 @@ class _Writer:
         return Made(None, Engine.TEMPLATE, None)
 
     def _issues(self, issues: Sequence[Checked], doubts: Mapping[str, IssueId]) -> Iterator[str]:
-        audience, written = self._audience, [self._written(one, issues) for one in issues]
+        audience, written = self._audience, [*map(self._written, issues)]
         yield "\n".join(comment.row(one, ticked=one.key not in doubts) for one in written)
         labels = {one.key: f"{one.key} {one.repository}: {one.title}" for one in written}
         for item in (item for one in issues for item in one.waits_for):
             name = str(audience.short(item))
             labels[name] = f"{name} {audience.title_words(item) or ''}"
         yield mermaid.sketch(labels, [(need, one.key) for one in written for need in one.needs])
+        yield f"<sub>{self._say.graph_caption()}</sub>"
         yield comment.how_to_edit(self._say, audience.language)
-        yield from (self._block(one, issues, doubts) for one in issues)
+        yield from (self._block(one, doubts) for one in issues)
 
-    def _block(self, one: Checked, issues: Sequence[Checked], doubts: Mapping[str, IssueId]) -> str:
+    def _block(self, one: Checked, doubts: Mapping[str, IssueId]) -> str:
         remarks = [self._say.serves(words=_shown(one.issue.quote))] if one.issue.quote else []
         if (item := doubts.get(one.issue.key)) is not None:
             remarks.append(self._say.may_exist(name=self._audience.name(item)))
-        return comment.block(self._written(one, issues), remarks, self._audience.language)
+        return comment.block(self._written(one), remarks, self._audience.language)
 
-    def _written(self, one: Checked, issues: Sequence[Checked]) -> comment.Written:
-        """Without dependencies on issues that are not among ``issues``."""
-        issue, gone = one.issue, {*one.after} - {other.issue.key for other in issues}
-        needs = tuple(name for name in issue.needs if name not in gone)
+    def _written(self, one: Checked) -> comment.Written:
+        issue = one.issue
         starts = (self._starts[line] for line in issue.lines if line in self._starts)
         lines = tuple(str(line_at(self._source, start) + 1) for start in starts)
         return comment.Written(
-            issue.key, issue.title, issue.repository, issue.skills, needs, lines, issue.body
+            issue.key, issue.title, issue.repository, issue.skills, issue.needs, lines, issue.body
         )
 
     def _left_out(

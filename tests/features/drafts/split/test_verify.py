@@ -107,7 +107,10 @@ def test_a_flaw_drops_the_issue_and_the_dependency_on_it(
     found = world.verify(changed(**changes))
 
     assert [(one.key, one.flaw) for one in found.problems] == [("N1", flaw)]
-    assert [(one.issue.key, one.issue.needs, one.after) for one in found.issues] == [("N2", (), ())]
+    repeated = tuple(one.item for one in found.problems if flaw is Flaw.DUPLICATE and one.item)
+    assert [(one.issue.key, one.waits_for, one.after) for one in found.issues] == [
+        ("N2", repeated, ())
+    ]
     assert found.left_out == (LeftOut(T1, ""),)
 
 

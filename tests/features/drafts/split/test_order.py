@@ -1,0 +1,102 @@
+"""The order of a split survives when issues are dropped or unticked, and an approval tracks the plan."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.plans.proposal_table import show_draft
+from bot.crews.port import Finished
+from bot.crews.proposal import Proposal
+from bot.features.drafts.split import comment
+from bot.features.drafts.split.inheritance import inherit_needs
+from bot.record.draft import Engine
+from bot.record.inbound import OperatorSpoke
+from bot.record.payload import Received
+from bot.state.repo_settings import masters
+from bot.vocabulary import FactId
+from tests.features.drafts.split.test_split import BODY, FIRST, HERE, World, answered, proposed
+
+long = pytest.mark.long
+
+
+def test_blockers_are_inherited_through_a_chain_but_never_close_a_cycle():
+    absent = {"N2": ("N1", "api#7"), "N3": ("N2",)}
+    assert inherit_needs({"N1": (), "N4": ("N3", "N1")}, absent) == {
+        "N1": (),
+        "N4": ("N1", "api#7"),
+    }
+    assert inherit_needs({"N1": ("N4",), "N4": ("N3",)}, absent) == {
+        "N1": ("N4",),
+        "N4": ("api#7",),
+    }
+
+
+def test_an_issue_waits_for_what_a_dropped_one_needed_or_its_line_required():
+    mentioning = replace(
+        FIRST, key="N2", title="Ask @rita", needs=("N1", "WAZAA#999"), lines=(FactId("T2"),)
+    )
+    hiding = replace(
+        FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```", needs=("N2",)
+    )
+    last = replace(FIRST, key="N4", title="Page somebody", needs=("N3",))
+    proposal = Proposal((FIRST, mentioning, hiding, last), ())
+
+    world = answered(Finished((), Engine.CREW, proposal=proposal))
+
+    issues = comment.read(world.proposal().body).issues
+    assert {issue.key: issue.needs for issue in issues} == {"N1": (), "N4": ("N1", "FLUENCE#20")}
+
+
+@long
+def test_an_issue_waits_for_the_item_that_a_dropped_one_repeats():
+    repeating = replace(FIRST, title="Measure the load of agents")
+    last = replace(FIRST, key="N2", title="Page somebody", needs=("N1",))
+    world = answered(Finished((), Engine.CREW, proposal=Proposal((repeating, last), ())))
+    existing = world.open("anna", "FLUENCE", repeating.title, "")
+
+    (issue,) = comment.read(world.tell("/ecos split")).issues
+
+    assert issue.needs == (existing,)
+
+
+@long
+def test_an_issue_waits_for_what_an_unticked_one_needed():
+    world = proposed()
+    world.change(
+        ("needs: FLUENCE#20", "needs: N1, FLUENCE#20, N9"),
+        ("needs:\nlines: 6", "needs: N2\nlines: 6"),
+        ("[x] N2", "[ ] N2"),
+    )
+    assert "N3, `N9`: That is neither a key" in world.tell("/ecos approve")
+    world.change((", N9", ""))
+    world.tell("/ecos approve")
+
+    blockers = {link[2] for link in world.links() if link[:2] == ("WAZAA#33", "depends-on")}
+    assert blockers == {"WAZAA#32", "FLUENCE#20"}
+
+
+def test_an_approval_on_the_terminal_tracks_the_plan_and_names_no_login():
+    world = World()
+    plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
+    world.tell("/ecos split", where=plan)
+    assert world.id(plan) not in masters(world.state)
+
+    world.propose(Received(OperatorSpoke("Familyname", ("approve",))), "terminal:1")
+    world.flow()
+
+    assert world.id(plan) in masters(world.state)
+    assert any("0 of 1 done" in said.body for said in world.own_comments(plan))
+    issue = world.written(world.filed()[0].at)
+    assert "approved by operator." in world.text(issue)
+    assert "Familyname" not in world.tell("/ecos why", where=issue)
+
+
+@long
+def test_the_terminal_shows_a_table_in_place_of_the_graph(capsys):
+    show_draft(proposed().said(HERE)[-1].replace("[x] N3", "[ ] N3"))
+
+    printed = capsys.readouterr().out
+    assert "N2   WAZAA       FLUENCE#20  Latency report" in printed
+    assert "N3   WAZAA                   Alerts on slow agents" in printed
+    assert not any(word in printed for word in ("mermaid", "flowchart", "arrow"))
+    assert "needs: FLUENCE#20" in printed
