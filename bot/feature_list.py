@@ -15,6 +15,7 @@ from bot.features.claims.runs.feature import RUNNING
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
 from bot.features.drafts.lines.feature import PLAN_LINES
+from bot.features.drafts.plan_files.feature import PLAN_FILES
 from bot.features.drafts.split.feature import SPLITTING
 from bot.features.folding.feature import FOLDING
 from bot.features.imports.feature import IMPORTS
@@ -42,6 +43,7 @@ FEATURES: tuple[Feature, ...] = (
     DRAFTS,
     SPLITTING,
     PLAN_LINES,
+    PLAN_FILES,
     NATIVE,
     UNDO,
     CONFIG_FILES,

@@ -49,9 +49,12 @@ class _Blob(Shape, rename="camel"):
     is_truncated: bool = False
 
 
-def newest_commit_call(installation: InstallationId, repo: RepoName) -> Call:
-    """Ask for the newest commit of the default branch."""
-    return Call(installation, "GET", f"{repository_path(repo)}/commits", (("per_page", "1"),))
+def newest_commit_call(
+    installation: InstallationId, repo: RepoName, ref: str | None = None
+) -> Call:
+    """Ask for the newest commit of the default branch, or of the branch, tag or commit ``ref``."""
+    query = (("per_page", "1"), *([("sha", ref)] if ref else []))
+    return Call(installation, "GET", f"{repository_path(repo)}/commits", query)
 
 
 def read_newest_commit(outcome: Outcome) -> str | None:

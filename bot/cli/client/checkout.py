@@ -18,12 +18,17 @@ def complete_item(words: str, environment: Mapping[str, str]) -> str:
     if number is None:
         return words
     from bot.cli.client.targets import of_checkout  # noqa: PLC0415
-    from bot.config.settings import read_settings  # noqa: PLC0415
 
     try:
-        api = with_saved(environment).get("ECOS_GITHUB_API_URL", "")
-        host = read_settings({"ECOS_GITHUB_API_URL": api}, complete=False).github_host
-        checkout = of_checkout(host)
+        checkout = of_checkout(find_github_host(environment))
     except Misconfigured:
         return words
     return f"{checkout.name}#{number[1]}" if checkout.repo else words
+
+
+def find_github_host(environment: Mapping[str, str]) -> str:
+    """Find the host of the configured GitHub's pages. Raises Misconfigured."""
+    from bot.config.settings import read_settings  # noqa: PLC0415
+
+    api = with_saved(environment).get("ECOS_GITHUB_API_URL", "")
+    return read_settings({"ECOS_GITHUB_API_URL": api}, complete=False).github_host

@@ -3,6 +3,7 @@
 import re
 from dataclasses import dataclass
 from ipaddress import ip_address
+from pathlib import Path
 from urllib.parse import urlsplit
 
 from bot.cli.output.formatting import bare
@@ -54,12 +55,13 @@ def target_of(words: str, host: str) -> Target:
     return Target(found["owner"], found["repo"], int(found["number"] or 0) or None)
 
 
-def of_checkout(host: str) -> Target:
+def of_checkout(host: str, folder: Path = Path()) -> Target:
     """The repository of ``upstream``, else of ``origin`` or the first remote: a fork has no issues of its own.
 
     Raises Misconfigured.
     """
-    lines = output_of("git", "config", "--get-regexp", r"^remote\..*\.url$") or ""
+    git = ("git", "-C", str(folder))
+    lines = output_of(*git, "config", "--get-regexp", r"^remote\..*\.url$") or ""
     remotes = dict(line.partition(" ")[::2] for line in lines.splitlines())
     usual = (remotes.get(f"remote.{name}.url") for name in ("upstream", "origin"))
     url = next(filter(None, (*usual, *remotes.values())), "")

@@ -4,7 +4,7 @@ Commands that act are sent to the running bot. Those that only answer read the l
 """
 
 import re
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -95,7 +95,30 @@ def _command(row: CommandSpec[Any]) -> click.Command:
         options_metavar="",
         context_settings={"ignore_unknown_options": True},
     )
-    return json_option()(command)
+    return json_option()(_accept_files(command, run) if row.name == "split" else command)
+
+
+def _accept_files(
+    command: click.Command, split_item: Callable[[Mapping[str, str], Sequence[str]], int]
+) -> click.Command:
+    """Let ``ecos split`` take a plan file in place of an item."""
+    from bot.cli.plans import split_file  # noqa: PLC0415 no other command needs them
+    from bot.cli.plans.file_argument import names_file  # noqa: PLC0415
+
+    def run(
+        environment: Mapping[str, str], words: Sequence[str], repository: str | None, yes: bool
+    ) -> int:
+        if words and names_file(words[0]):
+            reply = split_file.split_file(environment, words, repository, yes=yes)
+            return exit_code(reply, show_reply)
+        if repository is not None:
+            raise UserMistake("Nothing was written: --repository needs a file that exists")
+        return split_item(environment, words)
+
+    command.callback = pass_environment(run)
+    command.params += split_file.OPTIONS
+    command.help = f"{command.help}\n\n{split_file.HELP}"
+    return command
 
 
 def _complete_items(environment: Mapping[str, str], words: Sequence[str], most: int) -> list[str]:

@@ -6,7 +6,7 @@ and, with `--auto-update`, is drafted again when its facts change.
 
 The findings of a closed session are proposed in the same way, and become a section of their own. So do updates from
 linked master issues, a summary, a changelog and a bibliography (``research/``). ``split/`` proposes new issues, and
-``lines/`` edits of a plan's own lines.
+``lines/`` edits of a plan's own lines. ``plan_files/`` makes a master issue from a file.
 
 Read ``purposes.py``, ``commands.py`` and ``facts.py`` first, then ``handlers.py`` and ``rule.py``, which decide.
 ``writers/`` makes the texts, ``section.py`` writes them. Writers and ``watchers/`` run only on the leader.

@@ -214,7 +214,7 @@ ROUTES = (
         takes="commit_message commit_title merge_method sha",
     ),
     Route("GET", _R + "/contents/{path}", contents.show, _FILES, takes="ref"),
-    Route("GET", _R + "/commits", contents.list_commits, _FILES),
+    Route("GET", _R + "/commits", contents.list_commits, _FILES, takes="sha"),
     Route("GET", _R + "/git/trees/{ref}", contents.show_tree, _FILES, takes="recursive"),
     Route(
         "GET", _R + "/actions/runs", actions.list_runs, _ACTIONS,

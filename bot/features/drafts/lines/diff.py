@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from bot.frozen import dataclass
-from bot.text.section import without_sections
+from bot.text.section import with_sections_of, without_sections
 
 _ENDS = re.compile(r"(\r\n|\r|\n)")
 _BOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])")
@@ -29,6 +29,14 @@ class LineEdit:
         new = _BOX.sub(r"\1x", old) if self.tick else old
         end = len(new.rstrip(" \t").removesuffix("\\").rstrip(" \t"))
         return f"{new[:end]} ({self.names}){new[end:]}" if self.names else new
+
+
+def split_names(line: str) -> tuple[str, str]:
+    """Return ``line`` without the names at its end, and those names."""
+    named = _NAMES.search(line)
+    if named is None:
+        return line, ""
+    return line[: named.start()] + line[named.end(1) + 1 :], named[1]
 
 
 def lines_of(text: str) -> list[str]:
@@ -91,6 +99,8 @@ def in_body(body: str, old: str, new: str) -> str | None:
     """
     if lines_of(without_sections(body)) != lines_of(old):
         return None
+    if [*map(bool, lines_of(old))] != [*map(bool, lines_of(new))]:  # lines come or go
+        return with_sections_of(body, new)
     pairs = [pair for pair in zip(lines_of(old), lines_of(new), strict=True) if pair[0]][::-1]
     parts = _ENDS.split(body)
     for place in range(0, len(parts), 2):

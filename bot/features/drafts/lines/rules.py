@@ -56,6 +56,11 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
     return _decided(edit, state, name)
 
 
+def rewrite(item: IssueId, over: TextId, text: TextId, state: State) -> tuple[Fact, ...]:
+    """Decide to write ``text`` in place of the description ``over``."""
+    return _decided(_edit(item, over, text, state), state)
+
+
 def latest(item: IssueId, state: State) -> DraftId | None:
     return lines_at(item, state).draft
 

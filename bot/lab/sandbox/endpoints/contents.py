@@ -37,9 +37,11 @@ def show(call: Call) -> Outcome:
 
 
 def list_commits(call: Call) -> Outcome:
-    """List the default branch's commits, the newest first."""
+    """List the commits of the default branch, or those up to ``sha``, the newest first."""
     commits = []
-    commit = found(call.listed, call.repo, "HEAD")
+    commit = found(call.listed, call.repo, call.query.get("sha", "HEAD"))
+    if commit is None:
+        raise not_found()
     while commit is not None:
         commits.append(commit)
         commit = call.listed.commits.get(commit.parent or "")

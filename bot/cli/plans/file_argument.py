@@ -1,0 +1,78 @@
+"""Tells which plan file an argument of ``ecos split`` names, and reads it if it is on this machine."""
+
+import os
+import re
+from pathlib import Path
+from urllib.parse import unquote
+
+from bot.cli.client.targets import of_checkout, target_of
+from bot.config.plain_text import NotText, read_text, unquoted
+from bot.errors import Misconfigured, UserMistake
+from bot.features.drafts.plan_files.arguments import FileNamed
+from bot.features.drafts.plan_files.plan_text import build_plan_text, refuse
+
+_ADDRESS = re.compile(
+    r"(?P<repository>(?:https?://[^/]+|[\w-]+\.[\w.-]+)/[^/]+/[^/]+)/(?:blob|raw|blame|edit|tree)/"
+    r"(?:refs/(?:heads|tags)/)?(?P<path>[^?#]+).*",
+    re.IGNORECASE,
+)
+_IN_REPOSITORY = re.compile(r"(?P<repository>(?:[\w-]+/)?[\w.-]+):(?!//)(?P<path>.+)", re.ASCII)
+_DRIVE = re.compile(r"[A-Za-z]:[\\/]")
+_ITEM = re.compile(r".*(?:#|/issues/|/pull/)[0-9]+.*|[0-9]+|--?\w.*")
+_TEXT_FILE = re.compile(r"\.(?:md|markdown|txt)\Z", re.IGNORECASE)
+
+
+def names_file(argument: str) -> bool:
+    """Tell whether ``argument`` is meant as a file, and not as an item or an option."""
+    argument = unquoted(argument)
+    if _ADDRESS.fullmatch(argument) or _TEXT_FILE.search(argument):
+        return True
+    if _ITEM.fullmatch(argument):
+        return False
+    return bool(_IN_REPOSITORY.fullmatch(argument)) or os.path.isfile(argument)  # noqa: PTH113 it never raises
+
+
+def name_file(argument: str, repository: str | None, host: str) -> FileNamed:
+    """``host``: that of the configured GitHub. Raises UserMistake or Misconfigured."""
+    argument = unquoted(argument)
+    if address := _ADDRESS.fullmatch(argument):
+        home = str(target_of(address["repository"], host).name)
+        return FileNamed(unquote(address["path"]), home, has_ref=True, repository=repository)
+    if "://" in argument:
+        raise UserMistake(
+            f"Nothing was written: give the address of the file's page on {host}, or REPO:PATH"
+        )
+    remote = _IN_REPOSITORY.fullmatch(argument)
+    if remote and not _DRIVE.match(argument) and not os.path.isfile(argument):  # noqa: PTH113
+        path = remote["path"].replace("\\", "/").removeprefix("./").removeprefix("/")
+        return FileNamed(path, remote["repository"], repository=repository)
+    return _read_local(argument, repository, host)
+
+
+def _read_local(argument: str, repository: str | None, host: str) -> FileNamed:
+    if repository is None:
+        advice = "add --repository NAME for a file of this machine, or write REPO:PATH"
+        raise refuse(argument, advice)
+    file = Path(os.path.realpath(os.path.expanduser(argument)))  # noqa: PTH111 these never raise
+    try:
+        content = read_text(file)
+    except OSError as error:
+        raise refuse(argument, error.strerror or "it cannot be read") from None
+    except NotText as error:
+        raise refuse(argument, str(error)) from None
+    # A folder may give the plan its title, but the home folder has the user's login.
+    folder = "" if file.parent == Path.home().resolve() else file.parent.name
+    plan = build_plan_text(Path(folder, file.name).as_posix(), content)
+    home, path = _locate_in_checkout(file, host)
+    return FileNamed(path, home, local=plan, repository=repository)
+
+
+def _locate_in_checkout(file: Path, host: str) -> tuple[str | None, str]:
+    """Return the repository whose checkout has ``file``, and its path there; else only its whole path."""
+    root = next((folder for folder in file.parents if (folder / ".git").exists()), None)
+    if root is None:
+        return None, file.as_posix()
+    try:
+        return str(of_checkout(host, root).name), file.relative_to(root).as_posix()
+    except Misconfigured:
+        return None, file.as_posix()

@@ -1,0 +1,100 @@
+"""Makes a file's Markdown harmless in an issue. Pure.
+
+In a file, GitHub gives ``@name``, ``#2`` and ``/ecos`` no meaning. In an issue they would notify, link and command, so
+they become code. An item that is named with its repository or by its address is meant as one, and stays.
+"""
+
+import re
+from functools import cache
+from html import unescape
+
+from markdown_it import MarkdownIt
+
+from bot.text.hidden import without_hidden
+from bot.text.markdown.blocks import hides_what_follows
+
+_SEPARATOR = "<!-- -->"
+_LIVE = r"""
+    (?P<live>
+        (?<![A-Za-z0-9]) (?: \\?@ | &commat; | &\#0*64; | &\#x0*40; ) [a-z0-9] (?: [a-z0-9/_-]* [a-z0-9] )?
+      | (?<![A-Za-z0-9&]) (?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![^\W_])
+      | (?<![^\s>]) \\?/ecos (?![\w/.-])
+    )
+"""
+_ATTRIBUTE = r"""[a-z_:][\w.:-]* (?: \s*=\s* (?: "[^"]*" | '[^']*' | [^\s"'=<>`]+ ) )?"""
+_TAG = rf"</?[a-z][a-z0-9-]* (?: \s+ {_ATTRIBUTE} )* \s* /?>"
+_IN_HTML = re.compile(rf"{_LIVE} | {_TAG}", re.VERBOSE | re.IGNORECASE)
+_IN_MARKDOWN = re.compile(
+    rf"""
+      {_LIVE}
+    | \\.                                                  # an escaped character
+    | (?P<ticks>`+) (?!`) .+? (?<!`) (?P=ticks) (?!`)      # code
+    | (?P<stray>`+)
+    | {_TAG}
+    | \]\( [^\s()]* \)                                     # the address of a link
+    | \b https?://[a-z0-9] [^\s<>`]*
+    """,
+    re.VERBOSE | re.IGNORECASE | re.DOTALL,
+)
+_CELL_END = re.compile(r"((?<!\\)\|)")
+
+
+def defuse(text: str) -> str:
+    """Return ``text`` without hidden parts, mentions, commands and bare numbers of items, and with its code closed."""
+    # Comments are left only in code. There, too, none may pass for one of ecos's markers.
+    text = without_hidden(text).replace("<!-- ecos:", "<!--  ecos:").strip("\n").rstrip()
+    lines = text.split("\n")
+    tokens = _build_parser().parse(text)
+    is_in_row = False
+    for token in tokens:
+        if token.type in ("tr_open", "tr_close"):
+            is_in_row = token.type == "tr_open"
+        if token.map is None:
+            continue
+        first, after = token.map
+        block = "\n".join(lines[first:after])
+        if token.type == "tr_open":
+            block = "".join(map(_defuse_markdown, _CELL_END.split(block)))
+        elif token.type == "inline" and not is_in_row:
+            block = _defuse_markdown(block)
+        elif token.type == "html_block":
+            block = _IN_HTML.sub(_break_up, block)
+        else:
+            continue
+        lines[first:after] = block.split("\n")
+    text = "\n".join(lines)
+    if tokens and tokens[-1].type == "fence" and hides_what_follows(text, "\n\n"):
+        return f"{text}\n{tokens[-1].markup}"
+    return text
+
+
+def _defuse_markdown(block: str) -> str:
+    return _IN_MARKDOWN.sub(_turn_into_code, block)
+
+
+def _turn_into_code(found: re.Match[str]) -> str:
+    """A backtick without a partner is escaped, since it would pair with a new one."""
+    if found["stray"]:
+        return "\\`" * len(found["stray"])
+    if not found["live"]:
+        return found[0]
+    before = _SEPARATOR if found.string.endswith("`", 0, found.start()) else ""
+    after = _SEPARATOR if _IN_MARKDOWN.match(found.string, found.end()) else ""
+    return f"{before}`{_show(found['live'])}`{after}"
+
+
+def _break_up(found: re.Match[str]) -> str:
+    """Backticks mean nothing in HTML, so a comment comes after the first character."""
+    if not found["live"]:
+        return found[0]
+    shown = _show(found["live"])
+    return f"{shown[0]}{_SEPARATOR}{shown[1:]}"
+
+
+def _show(written: str) -> str:
+    return unescape(written).replace("\\", "")
+
+
+@cache
+def _build_parser() -> MarkdownIt:
+    return MarkdownIt("commonmark").enable("table").disable("inline")

@@ -1,0 +1,97 @@
+"""Finds the master issue of a plan file in the state, and makes its description. Pure."""
+
+from collections.abc import Callable
+from pathlib import PurePosixPath
+from urllib.parse import quote
+
+from bot.features.drafts.plan_files.arguments import PlanText
+from bot.features.drafts.plan_files.merging import describe_lines, merge
+from bot.features.drafts.plan_files.source_mark import (
+    SourceMark,
+    read_mark,
+    split_at_mark,
+    write_mark,
+)
+from bot.frozen import dataclass
+from bot.github.writes.marker import digest
+from bot.record.observed import STAND_IN
+from bot.state.feature_tables.claims import marked
+from bot.state.model import State
+from bot.state.repo_settings import settings_for
+from bot.state.visibility import may_know
+from bot.text.templates import Markdown, Texts
+from bot.vocabulary import IssueId, RepoId, TextId
+
+TEXTS = Texts(__file__)
+
+
+@dataclass(frozen=True, slots=True)
+class PlanFile:
+    """A file that was read for a master issue in ``target``.
+
+    ``home``: the repository that has ``path``, if any. ``commit``: where it was read; ``None`` for a local file.
+    """
+
+    plan: PlanText
+    path: str
+    target: RepoId
+    home: RepoId | None
+    commit: str | None
+
+    @property
+    def key(self) -> str:
+        """Stands for the file in all its versions."""
+        return digest(f"{self.target} {self.home} {self.path}")
+
+
+@dataclass(frozen=True, slots=True)
+class MasterIssue:
+    """``body``: its description, which is the text ``body_id``."""
+
+    item: IssueId
+    body_id: TextId
+    body: str
+    mark: SourceMark
+
+
+def find_master_issue(
+    file: PlanFile, state: State, words: Callable[[TextId], str | None]
+) -> MasterIssue | None:
+    """Only an issue that ecos opened counts, since anybody can copy a mark. One that was dropped does not."""
+    accounts = (STAND_IN, state.app and state.app.user)
+    own_issues = (issue for issue in state.items.values() if issue.author.id in accounts)
+    for issue in sorted(own_issues, key=lambda issue: issue.id):
+        if issue.body is None or marked(issue.id, state).marks.not_planned:
+            continue
+        body = words(issue.body) or ""
+        mark = read_mark(body)
+        if mark is not None and mark.key == file.key:
+            return MasterIssue(issue.id, issue.body, body, mark)
+    return None
+
+
+def write_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:
+    """Write the description of a new master issue, or the next one of ``issue``."""
+    repo = issue.item.repo if issue else file.target
+    text = f"{file.plan.text}\n\n---\n\n{_name_source(file, repo, state, pages)}"
+    mark = write_mark(SourceMark(file.key, file.plan.version, describe_lines(text)))
+    if issue is None:
+        return f"{text}\n\n{mark}"
+    above, below = split_at_mark(issue.body)
+    return f"{merge(issue.mark.lines, above, text)}\n\n{mark}{below}"
+
+
+def _name_source(file: PlanFile, repo: RepoId, state: State, pages: str) -> str:
+    """Link the version that was read. A local file, or one in a hidden repository, gets only its name."""
+    name, address = PurePosixPath(file.path).name, ""
+    if file.commit and file.home is not None and may_know(state, file.home, repo):
+        home = state.repositories[file.home].snapshot.name
+        name, address = file.path, f"{pages}/{home}/blob/{file.commit}/{quote(file.path)}"
+    language = settings_for(state, state.repositories[repo].snapshot).language
+    return TEXTS[language].source(
+        name=name,
+        address=Markdown(address),
+        version=(file.commit or file.plan.version)[:7],
+        is_outline=file.plan.is_outline,
+        is_cut=file.plan.is_cut,
+    )

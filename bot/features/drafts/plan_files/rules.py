@@ -1,0 +1,115 @@
+"""Decides that the master issue of a file is opened or updated, and opens it exactly once."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+from bot.features.drafts.lines.rules import rewrite
+from bot.features.drafts.plan_files.source_mark import read_mark
+from bot.github import listing
+from bot.github.objects import MarkedIssue, actor, parse
+from bot.github.writes.classify import Success, ask_all, failure
+from bot.github.writes.new_issue import IssueFiled, NewIssue, close_twins, file_issue
+from bot.github.writes.task import Performed, Result, Task
+from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.action import Action
+from bot.record.detail import Details
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import Actor, FeatureInbound, Inbound
+from bot.record.kind import kind
+from bot.record.message import MistakeKind, MistakeNoted
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.vocabulary import IssueId, TextId
+
+
+@kind("plan-file-read")
+class PlanFileRead(FeatureInbound):
+    """``by``, who may write there, wants ``body`` as the description of ``item`` in place of ``over``.
+
+    Without ``over`` it is a new issue with ``title``, and the number of ``item`` is 0.
+    """
+
+    item: IssueId
+    by: Actor
+    title: TextId
+    body: TextId
+    over: TextId | None = None
+
+
+@kind("file-plan")
+class FilePlan(Action):
+    """Open the master issue of a file. The number of ``item`` is 0."""
+
+    item: IssueId
+    title: TextId
+    body: TextId
+
+
+def decide_issue(inbound: Inbound, situation: Situation) -> Decision:
+    """The answer has a message only if it is refused."""
+    if not isinstance(inbound, PlanFileRead):
+        return NOTHING
+    accepted, state = OperatorAnswered(()), situation.known
+    if inbound.over is None:
+        return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body),))
+    if inbound.item not in state.items:
+        return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
+    return Decision((*rewrite(inbound.item, inbound.over, inbound.body, state), accepted))
+
+
+def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, PlanFileRead):
+        yield item_key(inbound.item)
+
+
+def _add_text(task: Task, action: FilePlan, audience: Audience) -> Task:
+    title = audience.words(action.title)
+    plan = None if title is None else NewIssue(title)
+    return replace(task, plan=plan, text=audience.words(action.body))
+
+
+async def _open_issue(task: Task) -> Result:
+    """Open the issue, unless GitHub has one for this file that the ledger lacks, as after a restore."""
+    wanted = read_mark(task.text or "")
+    if wanted is None or task.tries.uncertain:
+        return await file_issue(task)
+
+    def is_for_file(issue: MarkedIssue) -> bool:
+        mark = read_mark(issue.body or "") if actor(issue.user).id == task.me else None
+        return mark is not None and mark.key == wanted.key and not issue.marks().not_planned
+
+    def list_numbers(body: Any) -> list[int]:
+        issues = parse(body, list[MarkedIssue], "issues")
+        return [issue.number for issue in issues if is_for_file(issue)]
+
+    found = await ask_all(task, listing.items_call(task.installation, task.repo), list_numbers)
+    if not isinstance(found, Success):
+        return failure(task, found)
+    if not found.body:  # `file_issue` need not search again
+        return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
+    return Performed(found.status, already=True, details=Details(IssueFiled(min(found.body))))
+
+
+NEEDS = Needs(_list_keys)
+SENTENCE = LogDescription(
+    PlanFileRead,
+    lambda read, log: f"{read.by.login} had the file of the plan {log.text(read.title)} read",
+)
+WRITE = WriteKind(
+    action=FilePlan,
+    target=place("plan-file"),
+    urgency=Urgency.ONCE,
+    late_duplicate=Harm.TWIN,
+    perform=_open_issue,
+    settle=close_twins,
+    describe=lambda action, log: (
+        f"open the plan {log.text(action.title)} in {log.repository(action.item.repo)}"
+    ),
+    worded=_add_text,
+)
