@@ -162,7 +162,7 @@ class EvidenceStated(Fact):
 class PlanEntry:
     """An entry of a checklist, list or table, at offset ``start`` in its text.
 
-    An entry that has no checkbox, no ``items`` and nothing ``unresolved`` is a goal.
+    An entry that has no checkbox, no ``items`` and nothing ``unresolved`` is a goal, or a ``step``.
     """
 
     start: int
@@ -187,6 +187,10 @@ class PlanEntry:
     """It stands for an item that was not found."""
     requires_unresolved: bool = False
     """It waits for an item that was not found."""
+    step: bool = False
+    """It has no checkbox, but counts as if it had one while the plan has no issues of its own."""
+    finished: bool = False
+    """It is a step with a mark such as ✅."""
 
     @property
     def is_inferred(self) -> bool:

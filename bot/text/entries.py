@@ -47,6 +47,10 @@ class Entry:
     """It is a box that says when the work is finished. It counts as work nowhere."""
     goal: bool = False
     """It lists work that is still to do, with neither a box nor an item."""
+    step: bool = False
+    """It has neither a box nor an item, but is a piece of work while the plan has no issues of its own."""
+    finished: bool = False
+    """It is a step with a mark such as ✅."""
     in_passing: bool = False
     """It names the items that it stands for after other words."""
     citing: bool = False
@@ -60,7 +64,9 @@ class Entry:
     def is_work(self) -> bool:
         """Whether the entry counts as work, at least in a master issue."""
         has_status = bool(self.stands) or self.ticked is not None
-        return self.counts is not Counts.NOWHERE and (has_status or self.goal or self.unknown)
+        return self.counts is not Counts.NOWHERE and (
+            has_status or self.goal or self.step or self.unknown
+        )
 
 
 Node = int | Mention

@@ -20,6 +20,8 @@ class Topic(Enum):
     """It counts like ``PLAN``, but ordinary issues cite their neighbours there."""
     CRITERIA = "criteria"
     """Such as "Definition of done" or "Sign-off". Its boxes say when the work is finished."""
+    DIARY = "diary"
+    """Such as "Proof-of-Life". Its boxes note events, and are neither work nor criteria."""
     BLOCKERS = "blockers"
     """What the issue waits for. A master issue that ticks them off tracks them as its work."""
     STUCK = "stuck"
@@ -37,6 +39,7 @@ def _words(patterns: str) -> re.Pattern[str]:
 
 _TOPICS = (
     (Topic.STUCK, _words(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
+    (Topic.DIARY, _words(r"proof of life, preuves? de vie, journal de bord")),
     (
         Topic.CRITERIA,
         _words(
@@ -45,7 +48,7 @@ _TOPICS = (
             (criteres?|regles?|conditions?) (d ?|de )(accepta\w+|succes|reussite|validation|sortie|fin|completion),
             criteres? de (recette|completude), quality gates,
             (validation|verification|acceptance|review|qa|sign ?off) check ?list,
-            (check ?list|liste) de (validation|verification|recette), proof of life,
+            (check ?list|liste) de (validation|verification|recette),
             ^\W*(done|complete|termine|fini) (when|quand|lorsque)\W*$,
             ^\W*(\w+ ((&|and) )?)?sign ?offs?( required)?\W*$,
             ^\W*(acceptance (tests|scenarios)|tests d ?acceptation)\W*$,
@@ -69,7 +72,7 @@ _TOPICS = (
         Topic.REMARKS,
         _words(
             r"""related, (other|sibling|linked) (master issues|plans|epics), autres (plans|epics), ^\W*(see|voir),
-            discussions?, suggestions, references?,
+            phase dependencies, discussions?, suggestions, references?,
             background, context, prior, previous, earlier, history, notes?,
             links?, resources, similar, duplicates?, alternatives?, questions?, risks?, motivation, why,
             inspiration, reproduce, known, future, later, lie(e|s|es), liens?, contexte,

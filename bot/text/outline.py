@@ -13,6 +13,7 @@ from bot.text.markdown.reader import LENGTH_LIMIT, read
 from bot.text.mentions import most_mentions
 from bot.text.order.reader import find_ordered_mentions, may_state_order, read_order
 from bot.text.plan.reader import OutlineReader
+from bot.text.plan.steps import may_have_steps
 from bot.text.relations import Grammar
 from bot.text.relations import grammar as plain_grammar
 
@@ -29,7 +30,7 @@ def most_boxes(source: str) -> int:
 
 def may_list_work(source: str) -> bool:
     """Whether ``source`` may have a checklist, a list or table of items or goals, or an order. It needs no parser."""
-    if most_boxes(source):
+    if most_boxes(source) or may_have_steps(source[:LENGTH_LIMIT]):
         return True
     if most_mentions(source):
         return bool(_LIST.search(source) or may_state_order(source))

@@ -9,7 +9,7 @@ from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.plans import ENTRIES, MATCHED, SERVED, Entries
 from bot.state.model import State
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.near import Near
 
 
@@ -51,9 +51,10 @@ class Links(Protocol):
     def near(self, item: IssueId) -> Near: ...
 
 
-def read_listing(plan: IssueId, graph: Links) -> Listing:
+def read_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> Listing:
+    """Read the entries of ``plan``. ``as_master``: as they will count once it is a master issue."""
     known = ENTRIES.of(graph.state).get(plan)
-    return _EMPTY if known is None else _Reader(plan, known, graph).read()
+    return _EMPTY if known is None else _Reader(plan, known, graph).read(as_master=as_master)
 
 
 class _Reader:
@@ -67,12 +68,32 @@ class _Reader:
         for evidence in statement.evidence if statement else ():
             self._listing.mentioned.update((evidence.link.source, evidence.link.target))
 
-    def read(self) -> Listing:
+    def read(self, *, as_master: bool) -> Listing:
         added = self._find_unnamed_parts()
+        has_steps = any(entry.step for entry in self._known.entries)
+        counts_steps = has_steps and not self._has_own_issues(added)
         for position, entry in enumerate(self._known.entries):
-            if not entry.loose or self._plan in self._graph.masters:
-                self._add_entry(position, entry, added.get(position, []))
+            if not entry.loose or as_master or self._plan in self._graph.masters:
+                counted = (
+                    replace(entry, ticked=entry.finished) if entry.step and counts_steps else entry
+                )
+                self._add_entry(position, counted, added.get(position, []))
         return self._listing
+
+    def _has_own_issues(self, added: Mapping[int, list[IssueId]]) -> bool:
+        """Whether people track the work by issues that are no steps. The steps may then describe the same work."""
+        state = self._graph.state
+        paired = {item for items in added.values() for item in items}
+        if paired - self._listing.matched:  # A split has filed issues for the plan's lines.
+            return False
+        listed = (
+            item
+            for entry in self._known.entries
+            for item in entry.items
+            if self._may_be_part(item, entry)
+        )
+        others = filter(None, map(state.items.get, {*self._near.parts, *listed} - paired))
+        return any(item.kind is ItemKind.ISSUE for item in others)
 
     def _add_entry(self, position: int, entry: PlanEntry, unnamed: list[IssueId]) -> None:
         listing = self._listing
@@ -97,7 +118,9 @@ class _Reader:
         listing.items_at[position] = counted.items
         if counted.items or counted.ticked is not None or counted.unresolved:
             listing.entries.append(counted)
-        elif not entry.items and self._near.parts.keys().isdisjoint(entry.cites):
+        elif not (entry.items or entry.finished) and self._near.parts.keys().isdisjoint(
+            entry.cites
+        ):
             listing.goals.append(counted)
 
     def _is_found(self, item: IssueId) -> bool:

@@ -157,7 +157,6 @@ def test_what_an_entry_says_of_its_work_is_no_link_of_the_plan(
         "### Règles d’acceptation",
         '## Définition de "Done"',
         "## Checklist de validation",
-        "## Proof-of-Life",
         "## Acceptance tests",
         "## Critères de recette",
         "## Tests d'acceptation",

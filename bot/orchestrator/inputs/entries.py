@@ -80,6 +80,8 @@ class _Resolver:
             citing=entry.citing,
             unresolved=is_unresolved,
             requires_unresolved=entry.requires_unknown or self._misses_any(entry.requires),
+            step=entry.step,
+            finished=entry.finished,
         )
 
     def resolve_ordering(self, ordering: Ordering) -> PlanOrdering:

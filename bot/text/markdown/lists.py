@@ -59,6 +59,11 @@ def find_heading_level(line: Line, source: str) -> int:
     return 1 if source[end : end + 400].lstrip("\r\n \t").startswith("=") else 2
 
 
+def show_line(line: Line, source: str) -> str:
+    """What a reader sees of a line."""
+    return "".join(show_piece(piece, source) for piece in line.pieces)
+
+
 def show_piece(piece: Piece, source: str) -> str:
     """What a reader sees of a piece; nothing for images, comments and struck words."""
     written = source[piece.start : piece.end]

@@ -14,7 +14,7 @@ from itertools import accumulate
 
 from markdown_it import MarkdownIt
 from markdown_it.common.utils import mdTrim
-from markdown_it.rules_block import StateBlock, html_block, reference, table
+from markdown_it.rules_block import StateBlock, html_block, list_block, reference, table
 from markdown_it.token import Token
 
 from bot.text.markdown.document import SIGNS, Block, Document, Line
@@ -275,6 +275,7 @@ def _parser(unused: tuple[str, ...]) -> MarkdownIt:
     parser.block.ruler.at(
         "html_block", _read_html_block, {"alt": ["paragraph", "reference", "blockquote"]}
     )
+    parser.block.ruler.at("list", _read_list, {"alt": ["paragraph", "reference", "blockquote"]})
     parser.block.ruler.disable(unused)
     return parser
 
@@ -301,6 +302,14 @@ def _reference(state: StateBlock, start: int, end: int, silent: bool) -> bool:
     """``[^1]: words`` is a footnote on GitHub, not the definition of a link."""
     at = state.bMarks[start] + state.tShift[start]
     return not state.src.startswith("[^", at) and reference(state, start, end, silent)
+
+
+def _read_list(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """markdown-it's rule for lists, except in ``- [ ] 1. words``, where the number belongs to the task."""
+    at = state.bMarks[start] + state.tShift[start]
+    if state.src[at : at + 1].isdecimal() and _BOX_BEFORE.search(state.src, max(0, at - 9), at):
+        return False
+    return list_block(state, start, end, silent)
 
 
 def _read_html_block(state: StateBlock, start: int, end: int, silent: bool) -> bool:

@@ -8,6 +8,7 @@ from bot.text.markdown.document import Document
 from bot.text.markdown.tasklists import find_fences
 from bot.text.mentions import Mention, most_mentions
 from bot.text.order.arrows import ARROW, STEP, read_arrows
+from bot.text.order.cells import DependencyCells
 from bot.text.order.drawings import read_drawing
 from bot.text.order.mermaid import read_flowchart
 from bot.text.order.names import Names, Pair
@@ -93,7 +94,10 @@ def _read_all(document: Document, sections: Sections, grammar: Grammar) -> Itera
     for arrow in _read_all_arrows(document, sections, names):
         yield Ordering(arrow.later, arrow.earlier, arrow.start, arrow.end) if is_reversed else arrow
     sequences = Sequences(names, sections.all)
+    cells = DependencyCells(names, sections.passages)
     for passage in sections.passages:
+        for pair in cells.read(passage):
+            yield Ordering(*pair, passage.start, passage.end)
         for pair in read_dependencies(passage, names):
             yield Ordering(*pair, passage.start, passage.end)
         for pair in sequences.read(passage):

@@ -10,6 +10,7 @@ from bot.text.markdown.document import Block, Document, Line
 from bot.text.markdown.inline import Kind
 from bot.text.markdown.lists import find_heading_level, find_marker, is_introduction, show_piece
 from bot.text.mentions import sightings
+from bot.text.order.ids import spell_out_ids
 from bot.text.plan_table import is_dependency_column
 from bot.text.relations import Grammar, unaccented
 from bot.text.sentences.tables import column_of, tables_of
@@ -54,6 +55,8 @@ class Passage:
     end: int
     section: Section
     is_title: bool
+    awaited: str = ""
+    """The words of a cell in a column of dependencies."""
 
 
 class Sections:
@@ -105,11 +108,15 @@ class Sections:
             for cell in row:
                 text = self._read_text(cell)
                 start = cell.start
+                awaited = ""
                 if column_of(cell, self._source) in columns:
                     start = row[0].start
+                    awaited = text
                     subject = "" if self._open[-1].work else self._open[-1].title
                     text = f"{subject} depends on {text}"
-                self.passages.append(Passage(text, start, cell.end, self._open[-1], is_title=True))
+                self.passages.append(
+                    Passage(text, start, cell.end, self._open[-1], is_title=True, awaited=awaited)
+                )
 
     def _begin(self, level: int, line: Line) -> None:
         self._close(level)
@@ -138,4 +145,4 @@ class Sections:
             prefix = "row " if mention.start in self._row_numbers else f"{repository}#"
             if seen.end <= LONGEST:
                 letters[seen.begin : seen.end] = [f"{prefix}{mention.number}"]
-        return " ".join(unaccented("".join(letters)).split())[:LONGEST]
+        return spell_out_ids(" ".join(unaccented("".join(letters)).split()))[:LONGEST]

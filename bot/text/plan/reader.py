@@ -14,13 +14,22 @@ from bot.text.markdown.lists import (
     find_heading_level,
     find_marker,
     is_introduction,
-    show_piece,
+    show_line,
 )
 from bot.text.markdown.reader import read
 from bot.text.markdown.tasklists import unfenced
 from bot.text.mentions import Mention
 from bot.text.plain import plain
-from bot.text.plan.nesting import drop_false_goals, pass_on_dependencies
+from bot.text.plan.front_matter import read_front_matter
+from bot.text.plan.nesting import (
+    drop_false_goals,
+    drop_false_steps,
+    group_by_numbers,
+    pass_on_dependencies,
+)
+from bot.text.plan.numbering import TASK_ID, find_section_numbers
+from bot.text.plan.places import list_body_lines, place_lines
+from bot.text.plan.steps import DONE_STATUS, Steps, find_steps, is_one_task
 from bot.text.plan.topics import LABEL, PLAIN, Topics
 from bot.text.plan_table import is_tracking_table, table_rows
 from bot.text.relations import Grammar
@@ -39,7 +48,12 @@ _FINISHED = re.compile(
 )
 """The mark of a plain entry that needs no more work."""
 _OF_GOALS = (Topic.WORK, Topic.PLAN, Topic.SCOPE)
-_BOXED = {Topic.EXCLUDED: Counts.NOWHERE, Topic.BLOCKERS: Counts.IN_MASTERS}
+_NAMES_CRITERIA = re.compile(r"crit[eè]r|accept|defini|défini", re.IGNORECASE)
+_BOXED = {
+    Topic.EXCLUDED: Counts.NOWHERE,
+    Topic.DIARY: Counts.NOWHERE,
+    Topic.BLOCKERS: Counts.IN_MASTERS,
+}
 
 
 class OutlineReader:
@@ -60,9 +74,15 @@ class OutlineReader:
         """The dependencies that continuation lines of entries state."""
         self.criterion_number = 0
         """The last number of criteria that are counted as ``#1``, ``#2``."""
+        self.has_task_ids = False
+        """Whether a box above was work with an id such as ``T001`` or ``1.2``."""
+        self.lines = list_body_lines(self.document)
+        self.section_numbers = find_section_numbers(self.lines)
+        self.steps = Steps()
 
     def run(self) -> Outline:
-        lines = [one for one in self.document.lines if one.block is not Block.HTML]
+        lines = self.lines
+        self._find_steps()
         boxed = find_checklist_lines(lines, self.source)
         for tabled, group in groupby(lines, lambda line: line.block is Block.CELL):
             if tabled:
@@ -71,7 +91,9 @@ class OutlineReader:
                 continue
             for line in drop_lead_ins(group, self.grammar):
                 self._line(line, boxed=line.start in boxed)
+        group_by_numbers(self.entries)
         pass_on_dependencies(self.found)
+        drop_false_steps(self.entries)
         drop_false_goals(self.entries)
         work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]
         if not work:  # a list of steps, in which such a line speaks of the issue
@@ -79,6 +101,44 @@ class OutlineReader:
         elif len(work) == len(lines):  # nothing but a list of items
             self.entries[:] = (replace(one, counts=Counts.EVERYWHERE) for one in work)
         return self.found
+
+    def _find_steps(self) -> None:
+        """In the file of a single task, its title is the only step."""
+        places = place_lines(self.lines, self.source)
+        self.steps = find_steps(places)
+        front_matter = read_front_matter(self.source)
+        if is_one_task(front_matter, places):
+            self.steps.work.clear()
+            words = plain(front_matter.get("title"), self.limit)
+            entry = Entry(EntryKind.TASK, words, *front_matter.spans["title"])
+            finished = bool(DONE_STATUS.match(front_matter.get("status")))
+            self.entries.append(
+                replace(entry, counts=Counts.EVERYWHERE, step=True, finished=finished)
+            )
+
+    def _note_step(self, place: int | None) -> None:
+        """Note whether the entry at ``place`` is a step."""
+        if place is None or self.entries[place].start not in self.steps.work:
+            return
+        entry = self.entries[place]
+        if _STRUCK.match(self.source, entry.start):
+            return
+        self.entries[place] = replace(
+            entry,
+            counts=Counts.IN_MASTERS if entry.counts is Counts.NOWHERE else entry.counts,
+            step=True,
+            finished=self.steps.work[entry.start],
+        )
+
+    def _read_roles(self, line: Line) -> list[Named]:
+        """Read the items that ``line`` names, without the numbers of the plan's own sections."""
+        named: list[Named] = []
+        for mention, role in roles(line, self.source, self.grammar):
+            if mention.repo is None and mention.number in self.section_numbers:
+                self.found.numbers.append(mention)
+            else:
+                named.append((mention, role))
+        return named
 
     def _line(self, line: Line, *, boxed: bool) -> None:
         start, end = whole_row(self.source, line.start)
@@ -88,7 +148,7 @@ class OutlineReader:
         marker = find_marker(line, self.source)
         while self.open and not _goes_on(line, marker is not None, self.open[-1][0]):
             self.open.pop()
-        named = [*roles(line, self.source, self.grammar)]
+        named = self._read_roles(line)
         if self.open and not before and named and self._is_sentence(line):
             self.open.clear()  # Markdown joins it to the last entry, but it is not indented
         if self._is_fenced(line):
@@ -97,6 +157,10 @@ class OutlineReader:
             self.topics.lead_in = line.text
         if line.block is Block.HEADING:
             self._heading(line, named, find_heading_level(line, self.source))
+        elif line.start in self.steps.criteria and not named:
+            self._add_criterion(line, named, "x" if self.steps.criteria[line.start] else " ")
+        elif line.start in self.steps.work and not marker and not named:
+            self._note_step(self._add(EntryKind.TASK, [line], named))
         elif self.open and self._belongs_above(line, named, marker):
             self._more(self.open[-1][1], line, named, nested=marker is not None)
         elif marker:
@@ -136,6 +200,7 @@ class OutlineReader:
             self.headings.pop()
         if (place := self._add(EntryKind.HEADING, [line], named)) is not None:
             self.headings.append((level, place))
+            self._note_step(None if named else place)
         if not self._is_fenced(line):
             self.topics.leave(level)
             self.topics.enter(level, line)
@@ -153,6 +218,8 @@ class OutlineReader:
         """Whether a box is a criterion. One that lists an issue is work, also under "Validation"."""
         if self.topics.current is not Topic.CRITERIA or self._is_fenced(line):
             return False
+        if self.has_task_ids and TASK_ID.match(line.text):
+            return bool(_NAMES_CRITERIA.search(self.topics.lead_in))
         if not named or named[0][1] is not Role.FIRST or self._has_number(line):
             return True
         return self.source[named[0][0].end : line.end].lstrip()[:1].islower()  # "#3 is closed"
@@ -174,21 +241,24 @@ class OutlineReader:
             is_struck = bool(_STRUCK.match(self.source, line.start))
             entry = self.entries[place]
             self.entries[place] = replace(entry, ticked=box in "xX", criterion=not is_struck)
-            self.open.append((line.depth, place))
+            if line.depth:
+                self.open.append((line.depth, place))
 
     def _listed(self, line: Line, named: list[Named], box: str | None, *, boxed: bool) -> None:
         statement = is_statement(line, self.source, self.grammar)
         stands = _standing(named, prose=bool(box))
         first = any(role is Role.FIRST for _, role in named)
+        is_step = line.start in self.steps.work and not stands and not statement
         if box:
             fenced = self._is_fenced(line)
             counts = _BOXED.get(Topic.WORK if fenced else self.topics.current, Counts.EVERYWHERE)
             planned = True
+            self.has_task_ids |= bool(TASK_ID.match(line.text))
         else:
             counts = (
                 Counts.NOWHERE if boxed else self.topics.count_plain_entry(sure=first or not named)
             )
-            planned = counts is not Counts.NOWHERE and not statement
+            planned = (counts is not Counts.NOWHERE or is_step) and not statement
         struck = _STRUCK.match(self.source, line.start) and not (first and "(" not in line.text)
         if statement or struck or _FORM.match(line.text):
             counts = Counts.NOWHERE
@@ -214,6 +284,7 @@ class OutlineReader:
                 citing=not tracks and self.topics.is_citing(explicit=leads or bool(box)),
                 unknown=Role.FIRST in unknown or (Role.APART in unknown and not first),
             )
+            self._note_step(place if is_step else None)
             self.open.append((line.depth, place))
         if (
             not box
@@ -273,7 +344,8 @@ class OutlineReader:
             unknown = counts is not Counts.NOWHERE and row.unknown
             if of_work:
                 self.found.aside += (one for one, _ in row.named if one not in stands)
-            is_task = (stands and topic in PLAIN) or goal or unknown
+            is_step = row.cells[0].start in self.steps.work and not _standing(row.named)
+            is_task = (stands and topic in PLAIN) or goal or unknown or is_step
             kind = EntryKind.TASK if is_task else EntryKind.REFERENCE
             place = self._add(kind, row.cells, row.named)
             if place is not None and (stands or is_task):
@@ -289,6 +361,7 @@ class OutlineReader:
                     unknown=unknown,
                     requires_unknown=entry.requires_unknown or row.requires_unknown,
                 )
+                self._note_step(place if is_step else None)
 
     def _is_goal(self, lines: Sequence[Line]) -> bool:
         """Whether a line or row without a box and an item lists work that is still to do."""
@@ -308,7 +381,7 @@ class OutlineReader:
         mentions = self._mentions(named)
         if kind is EntryKind.REFERENCE and not mentions:
             return None
-        seen = ("".join(show_piece(piece, self.source) for piece in one.pieces) for one in lines)
+        seen = (show_line(line, self.source) for line in lines)
         if not (words := plain(" · ".join(seen), self.limit)):
             return None
         above = self.open or self.headings

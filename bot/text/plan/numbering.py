@@ -1,0 +1,32 @@
+"""The numbers that a plan gives its own tasks and sections: ``T014``, ``2.1``, ``Phase 2``, ``Issue #3``."""
+
+import re
+from collections.abc import Sequence
+
+from bot.text.markdown.document import Block, Line
+
+TASK_ID = re.compile(
+    r"(?:(?P<code>T-?[0-9]{2,4}[a-z]?)|(?P<number>[0-9]{1,3}(?:(?:\.[0-9]{1,3})+|(?=\.))))[.:]? "
+)
+TAG = re.compile(r"\[(?:P|(?P<story>US[0-9]{1,2}))\] ?")
+"""``[P]`` lets a task run beside its neighbours, and ``[US1]`` names its story."""
+PHASE = re.compile(
+    r"\W*(?:[0-9][0-9.]* )?(?P<kind>phase|wave|stage|milestone|sprint|lot|vague|jalon|[ée]tape|step)"
+    r" ?(?P<nth>[0-9]{1,3}(?:\.[0-9]{1,2})?[a-z]?|(?<= )(?-i:[IVX]{1,4}|[A-Z]))\b",
+    re.IGNORECASE,
+)
+_OWN_ISSUE = re.compile(r"\W*(?:[0-9][0-9.]* )?(?:issue|ticket) #([0-9]{1,3})\b", re.IGNORECASE)
+
+
+def read_task_number(words: str) -> str:
+    """Read the number that a task begins with, such as ``2`` or ``2.1``; empty if it has none."""
+    task_id = TASK_ID.match(words)
+    return (task_id and task_id["number"]) or ""
+
+
+def find_section_numbers(lines: Sequence[Line]) -> range:
+    """Find the numbers of headings that count ``Issue #1``, ``Issue #2`` and so on. They mean no items."""
+    headings = (_OWN_ISSUE.match(line.text) for line in lines if line.block is Block.HEADING)
+    numbers = [int(heading[1]) for heading in headings if heading]
+    counted = range(1, len(numbers) + 1)
+    return counted if len(numbers) > 1 and numbers == [*counted] else range(0)

@@ -1,0 +1,112 @@
+"""Says where each line of a plan stands: under which headings and entries, and in which row of a table."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import groupby
+
+from bot.text.headings import Topic
+from bot.text.markdown.document import Block, Document, Line
+from bot.text.markdown.lists import find_heading_level, find_marker, is_introduction
+from bot.text.plan.front_matter import read_front_matter
+from bot.text.plan.topics import LABEL, Topics
+from bot.text.sentences.tables import column_of, tables_of
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    header: Line | None
+    line: Line
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Place:
+    """A line, or a row of a table with its first cell as ``line``."""
+
+    line: Line
+    topic: Topic
+    above: tuple["Place", ...]
+    """The headings, labels and list entries that it is under, outermost first."""
+    level: int = 0
+    """Of a heading, a label or a list entry. It is 0 for what has nothing under it."""
+    number: str = ""
+    """Its number in a numbered list."""
+    has_box: bool = False
+    header: Sequence[Line] = ()
+    cells: Sequence[Cell] = ()
+
+    @property
+    def is_heading(self) -> bool:
+        return self.line.block is Block.HEADING
+
+    @property
+    def is_listed(self) -> bool:
+        return self.level > LABEL
+
+    @property
+    def titles(self) -> list["Place"]:
+        """The headings and labels that it is under, innermost first."""
+        return [place for place in reversed(self.above) if not place.is_listed]
+
+
+def list_body_lines(document: Document) -> list[Line]:
+    """List the lines that may belong to a plan: all but front matter and HTML."""
+    front_matter = read_front_matter(document.source).span
+    return [
+        line
+        for line in document.lines
+        if line.block is not Block.HTML and line.start not in front_matter
+    ]
+
+
+def place_lines(lines: Sequence[Line], source: str) -> list[Place]:
+    walk = _Walk(source)
+    places: list[Place] = []
+    for is_table, group in groupby(lines, lambda line: line.block is Block.CELL):
+        if is_table:
+            for table in tables_of([*group], source):
+                places += walk.place_rows(table)
+        else:
+            places += map(walk.place_line, group)
+    return places
+
+
+class _Walk:
+    def __init__(self, source: str) -> None:
+        self._source = source
+        self._topics = Topics(source)
+        self._open: list[Place] = []
+
+    def place_line(self, line: Line) -> Place:
+        marker = find_marker(line, self._source)
+        if line.block is Block.HEADING:
+            return self._begin(line, find_heading_level(line, self._source))
+        if marker:
+            return self._begin(line, LABEL + max(line.depth, 1), marker["number"], marker["box"])
+        self._close(LABEL + line.depth + 1)
+        is_in_list = bool(self._open) and self._open[-1].is_listed
+        if not is_in_list and is_introduction(line, self._source):
+            return self._begin(line, LABEL)
+        return Place(line, self._topics.current, tuple(self._open))
+
+    def place_rows(self, table: Sequence[Sequence[Line]]) -> Iterator[Place]:
+        self._close(LABEL + table[0][0].depth + 1)
+        header = {column_of(cell, self._source): cell for cell in table[0]}
+        for row in table[1:]:
+            cells = [Cell(header.get(column_of(cell, self._source)), cell) for cell in row]
+            place = Place(row[0], self._topics.current, tuple(self._open))
+            yield replace(place, header=table[0], cells=cells)
+
+    def _begin(
+        self, line: Line, level: int, number: str | None = None, box: str | None = None
+    ) -> Place:
+        self._close(level)
+        if level <= LABEL or (not box and is_introduction(line, self._source)):
+            self._topics.enter(level, line)
+        place = Place(line, self._topics.current, tuple(self._open), level, number or "", bool(box))
+        self._open.append(place)
+        return place
+
+    def _close(self, level: int) -> None:
+        self._topics.leave(level)
+        while self._open and self._open[-1].level >= level:
+            self._open.pop()

@@ -1,0 +1,216 @@
+"""Finds the steps of a plan: work that is written with neither a checkbox nor an issue.
+
+Rows of a table of work, and lines with a mark such as ⬜, are always steps. Plainer lines are steps only where the
+plan has no clearer way to list its work, since elsewhere they explain it.
+"""
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from bot.text.headings import LONGEST, Topic, topic_of
+from bot.text.plan import columns
+from bot.text.plan.front_matter import FrontMatter
+from bot.text.plan.numbering import PHASE
+from bot.text.plan.places import Place
+from bot.text.plan_table import is_dependency_column
+from bot.text.relations import folded
+
+_OPEN_MARK = re.compile(r"[⬜☐🔲◻□]|\[[ ~/-]\] ")
+_DONE_MARK = re.compile(r"[✅✔✓☑☒]|\[[xX]\] |:(?:white|heavy)_check_mark:")
+MARK = re.compile(rf"^(?:{_OPEN_MARK.pattern}|{_DONE_MARK.pattern}|[⏳🔄🚧❌🟡🔴🟢])\ufe0f? *")
+"""The sign of a status before a step's words."""
+_DONE_WORDS = (
+    r"(?:done|completed?|finished|shipped|merged|closed|implemented|ok"
+    r"|(?:fait|termin[ée]|livr[ée]|r[ée]alis[ée]|compl[ée]t[ée]|impl[ée]ment[ée]|fini)e?s?)\b"
+)
+DONE_STATUS = re.compile(rf"\W*(?:{_DONE_WORDS}|100 ?%)|[✅✔✓☑]|\[x\]|x$", re.IGNORECASE)
+_ENDS_DONE = re.compile(
+    rf"(?:[(\[—–]|: | - )\W{{0,4}}{_DONE_WORDS}\W{{0,3}}$|[✅✔✓☑]\W{{0,3}}(?:{_DONE_WORDS}.{{0,30}})?$",
+    re.IGNORECASE,
+)
+_DROPPED_STATUS = re.compile(
+    r"\W*(?:cancell?ed|dropped|won.?t|rejected|obsol[eè]te|annul|abandon|rejet)", re.IGNORECASE
+)
+_OF_STEPS = re.compile(
+    r"\b(?:plan|planning|roadmap|backlog|steps|milestones|deliverables?|epics|breakdown|implementation"
+    r"|etapes|livrables?|feuille de route|chantiers?|jalons|mise en (?:oeuvre|place)|actions)\b"
+)
+_NOT_OF_STEPS = re.compile(
+    r"\b(?:goals?|objectives?|objectifs?|roll ?back|retour arriere|architecture|principe?l?e?s|decisions?"
+    r"|constraints|contraintes|requirements|exigences|files|fichiers|current|actuel(?:le)?|existant"
+    r"|metrics|metriques|strategy|strategie|details|summary|resume|format|usage|examples?|exemples?)\b"
+)
+_TASK_HEADING = re.compile(
+    r"\W*(?:[0-9][0-9.]* )?(?:task|t[âa]che|step|[ée]tape|issue|ticket|livrable) #?[0-9]",
+    re.IGNORECASE,
+)
+_ID = re.compile(r"\b(?:[A-Z]{1,6}-?[0-9]+|[0-9]+\.[0-9]+)\b")
+_ID_REACH = 20
+"""A task has its own id within so many code points."""
+_NO_WORK = (Topic.CRITERIA, Topic.EXCLUDED, Topic.REMARKS, Topic.DIARY, Topic.BLOCKERS, Topic.STUCK)
+
+
+@dataclass(frozen=True, slots=True)
+class Steps:
+    """Each maps the start of a line to whether it is finished."""
+
+    work: dict[int, bool] = field(default_factory=dict)
+    criteria: dict[int, bool] = field(default_factory=dict)
+    """The criteria that have a mark in place of a checkbox."""
+
+
+def find_steps(places: Sequence[Place]) -> Steps:
+    marked = _find_marked(places)
+    criteria = [place for place in marked if place.topic is Topic.CRITERIA]
+    boxes = [place for place in places if place.has_box and place.topic not in _NO_WORK]
+    steps = [place for place in marked if place.topic not in _NO_WORK]
+    # A row that has the id of a box only says more about that box.
+    ids = {word for place in boxes for word in _ID.findall(place.line.text[:_ID_REACH])}
+    steps += (place for place in places if _is_row_of_work(place) and place.line.text not in ids)
+    steps += _choose_plain_steps(places, [*boxes, *steps])
+    detailed = {_read_phase(title) for place in (*boxes, *steps) for title in place.titles}
+    # A table or list of the phases only sums up the sections that have their work.
+    steps = [
+        place for place in steps if not _read_phase(place) or _read_phase(place) not in detailed
+    ]
+    return Steps(
+        work={place.line.start: _is_finished(place) for place in steps},
+        criteria={place.line.start: _is_finished(place) for place in criteria},
+    )
+
+
+def is_one_task(front_matter: FrontMatter, places: Sequence[Place]) -> bool:
+    """Whether the text is the file of a single task, which has its id, title and status in the front matter."""
+    has_fields = all(map(front_matter.get, ("id", "title", "status")))
+    return has_fields and not any(place.level == 1 or _is_row_of_work(place) for place in places)
+
+
+def may_have_steps(source: str) -> bool:
+    """Whether :func:`find_steps` or :func:`is_one_task` may find anything. It needs no parser."""
+    if _OPEN_MARK.search(source) or re.search(
+        r"^(?:\[[xX]\] |title:)|\|\s*:?-", source, re.MULTILINE
+    ):
+        return True
+    titles = re.findall(rf"^[#*_].{{1,{LONGEST}}}|^.{{1,{LONGEST}}}:\s?$", source, re.MULTILINE)
+    return any(
+        _OF_STEPS.search(folded(title)) or _TASK_HEADING.match(title) or PHASE.match(title)
+        for title in titles
+    )
+
+
+def _find_marked(places: Sequence[Place]) -> list[Place]:
+    """Find the lines with a box drawn by hand. ✅ is one only beside open ones, since it also adorns lists."""
+    lines = [place for place in places if not (place.cells or place.is_heading or place.has_box)]
+    lines = [place for place in lines if not any(outer.has_box for outer in place.above)]
+    with_open_marks = {_find_title(place) for place in lines if _OPEN_MARK.match(place.line.text)}
+    return [
+        place
+        for place in lines
+        if MARK.match(place.line.text) and (place.is_listed or place.titles)
+        if place.line.text.startswith("[")
+        or _find_title(place) in with_open_marks
+        or (with_open_marks and place.is_listed and _lists_steps(place))
+    ]
+
+
+def _choose_plain_steps(places: Sequence[Place], work: Sequence[Place]) -> list[Place]:
+    """Choose numbered entries, else other entries and headings. ``work``: what is clearly work."""
+    filled = {outer for place in work for outer in place.above}
+    entries = [place for place in places if _is_plain_entry(place) and _lists_steps(place)]
+    numbered = [place for place in entries if place.number]
+    if work:
+        beside_marks = {_find_title(place) for place in work if place.number and not place.has_box}
+        return [
+            place
+            for place in numbered
+            if _find_title(place) in beside_marks
+            or any(_read_phase(title) and title not in filled for title in place.titles[:2])
+        ]
+    if numbered:
+        filled = {outer for place in numbered for outer in place.above}
+        return numbered + [
+            place
+            for place in entries
+            if any(_read_phase(title) and title not in filled for title in place.titles[:1])
+        ]
+    headings = [place for place in places if place.is_heading and place.topic not in _NO_WORK]
+    tasks = [place for place in headings if _TASK_HEADING.match(place.line.text)]
+    if len(tasks) > 1:
+        return tasks
+    phases = [place for place in headings if _read_phase(place)]
+    return entries or (phases if len(phases) > 1 else [])
+
+
+def _is_plain_entry(place: Place) -> bool:
+    is_nested = any(outer.is_listed for outer in place.above)
+    is_optional = place.line.text.startswith(("[ ]", "[x]", "[X]"))
+    return place.is_listed and not (is_nested or is_optional or place.has_box)
+
+
+def _lists_steps(place: Place) -> bool:
+    """Whether the nearest title that says anything announces work. That of the whole text reaches no section."""
+    if place.topic in _NO_WORK:
+        return False
+    for distance, title in enumerate(place.titles):
+        words = folded(title.line.text[:LONGEST])
+        topic = topic_of(title.line.text)
+        if topic in _NO_WORK or (distance and title.level == 1 and not _read_phase(title)):
+            return False
+        if topic is Topic.WORK:
+            return True
+        if _NOT_OF_STEPS.search(words):
+            return False
+        if _OF_STEPS.search(words):
+            return True
+    return False
+
+
+def _is_row_of_work(place: Place) -> bool:
+    if not place.cells or place.topic in _NO_WORK or any(outer.has_box for outer in place.above):
+        return False
+    status = columns.find_cell(place.cells, columns.STATUS)
+    if status and _DROPPED_STATUS.match(status.line.text):
+        return False
+    if re.fullmatch(r"\W*total\W*", place.line.text, re.IGNORECASE):
+        return False
+    header = place.header
+    is_tracked = columns.has_column(header, columns.STATUS) or any(
+        map(is_dependency_column, header)
+    )
+    names_work = columns.has_column(header, columns.WORK)
+    if _lists_steps(place):
+        return is_tracked or names_work or columns.has_column(header, columns.THING)
+    title = _find_title(place)
+    words = folded(title.line.text[:LONGEST]) if title else ""
+    lists_plans = re.search(r"\.md\b", place.line.text) or any(
+        anchor.href.endswith(".md") for cell in place.cells for anchor in cell.line.anchors
+    )
+    return is_tracked and bool(names_work or lists_plans) and not _NOT_OF_STEPS.search(words)
+
+
+def _is_finished(place: Place) -> bool:
+    """A step's own mark or status decides. Without one, a heading such as "Phase 1 (done)" does."""
+    if status := columns.find_cell(place.cells, columns.STATUS):
+        return bool(DONE_STATUS.match(status.line.text))
+    cells = [cell.line for cell in place.cells if not columns.is_dependency_cell(cell)]
+    for line in cells or [place.line]:
+        if MARK.match(line.text):
+            return bool(_DONE_MARK.match(line.text))
+        if _ENDS_DONE.search(line.text):
+            return True
+    phases = (title.line.text for title in place.titles if _read_phase(title))
+    return any(_DONE_MARK.match(phase) or _ENDS_DONE.search(phase) for phase in phases)
+
+
+def _find_title(place: Place) -> Place | None:
+    return next(iter(place.titles), None)
+
+
+def _read_phase(place: Place) -> str:
+    """Read the name of the phase that ``place`` begins with, also from a column Phase; empty if there is none."""
+    words = place.line.text
+    if place.cells and place.cells[0].header and words[:1].isdecimal():
+        words = f"{place.cells[0].header.text} {words}"
+    phase = PHASE.match(words)
+    return folded(f"{phase['kind']} {phase['nth']}") if phase else ""
