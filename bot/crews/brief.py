@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
+from bot.crews.proposal import Wish
 from bot.record.draft import Purpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 
@@ -81,6 +82,7 @@ class Brief:
     work: tuple[WorkFact, ...]
     omitted: int = 0
     text: str = ""
+    wish: Wish | None = None
 
 
 class Pair(NamedTuple):

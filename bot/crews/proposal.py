@@ -3,7 +3,7 @@
 Every text of a proposal is a model's, so it may contain anything until it is verified.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from bot.vocabulary import FactId
@@ -33,12 +33,28 @@ class ProposedIssue:
     lines: tuple[FactId, ...]
 
 
+class Verdict(StrEnum):
+    """Why a part of the plan gets no issue."""
+
+    DONE = "done"
+    PERSON = "person"
+    POSTPONED = "postponed"
+    QUESTION = "question"
+    OTHER = "other"
+
+
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """An open line of the plan for which no issue is proposed. ``why`` is empty if nobody gave a reason."""
+    """A part of the plan for which no issue is proposed. ``why`` is empty if nobody gave a reason.
 
-    line: FactId
+    ``line``: the id of an open line, or words of the plan's prose. ``files``: those that show that it is done, each
+    as ``repository:path``.
+    """
+
+    line: str
     why: str
+    verdict: Verdict = Verdict.OTHER
+    files: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +64,54 @@ class Proposal:
     issues: tuple[ProposedIssue, ...]
     left_out: tuple[LeftOut, ...]
     lines_read: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Revision:
+    """What the planner changes in a proposal.
+
+    ``changed``: whole issues, new or under the key that they have. ``removed``: keys of issues, and lines that are
+    no longer left out. ``left_out``: the entries that are new or differ.
+    """
+
+    changed: tuple[ProposedIssue, ...]
+    removed: tuple[str, ...] = ()
+    left_out: tuple[LeftOut, ...] = ()
+
+
+def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
+    """Return the whole proposal after the revision. What needed a removed issue needs what that one needed."""
+    issues = {issue.key: issue for issue in proposal.issues}
+    changed = {issue.key: issue for issue in revision.changed}
+    issues.update(changed)
+    for key in revision.removed:
+        if key in issues and key not in changed:
+            removed = issues.pop(key)
+            issues = {name: _bypass(issue, removed) for name, issue in issues.items()}
+    outdated = {*revision.removed, *(entry.line for entry in revision.left_out)}
+    outdated.update(line for issue in revision.changed for line in issue.lines)
+    kept = (entry for entry in proposal.left_out if entry.line not in outdated)
+    return Proposal(tuple(issues.values()), (*kept, *revision.left_out))
+
+
+def _bypass(issue: ProposedIssue, removed: ProposedIssue) -> ProposedIssue:
+    if removed.key not in issue.needs:
+        return issue
+    needs = dict.fromkeys((*issue.needs, *removed.needs))
+    kept = (name for name in needs if name not in (removed.key, issue.key))
+    return replace(issue, needs=tuple(kept))
+
+
+@dataclass(frozen=True, slots=True)
+class Wish:
+    """What a person wrote after ``/ecos split``.
+
+    ``earlier``: the open proposal with people's edits, if there is one. ``unticked``: the keys that it has unticked.
+    """
+
+    words: str
+    earlier: Proposal | None
+    unticked: tuple[str, ...]
 
 
 class Lookup(StrEnum):

@@ -6,6 +6,7 @@ call, and can be held to a JSON schema, which would forbid calling tools.
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from threading import Lock
 from typing import Any, TypeVar, get_type_hints
@@ -24,7 +25,16 @@ from bot.crews.metered import metered
 from bot.crews.model_client import ModelClient
 from bot.crews.port import Step
 from bot.crews.prompt_data import CLOSING, OPENING
-from bot.crews.proposal import MOST_ISSUES, TITLE_LIMIT, Lookup, Proposal, Question
+from bot.crews.proposal import (
+    MOST_ISSUES,
+    QUOTE_LIMIT,
+    TITLE_LIMIT,
+    Lookup,
+    Proposal,
+    Question,
+    Revision,
+    apply_revision,
+)
 from bot.crews.split.course import Part, Review, due, json_text, name_of, proposed
 from bot.crews.split.excerpts import excerpts
 from bot.crews.strict_json import MalformedJson, noun_of
@@ -105,11 +115,9 @@ class _Split:
 
     def propose(self) -> None:
         if self.done:
-            last = {
-                "proposal": self._proposal(),
-                "review": noun_of(Review, self.done[-1].answer),
-            }
-            proposal = self._answer(Part.PLANNER, Proposal, _PROMPTS["revision"], last)
+            review = noun_of(Review, self.done[-1].answer)
+            last = {"proposal": self._proposal(), "review": review}
+            proposal = self._propose_without_tools(_PROMPTS["revision"], last)
         else:
             proposal = self._research()
         read = None if self.shown == self.brief else len(self.shown.theory)
@@ -125,7 +133,8 @@ class _Split:
         self._step(Part.CHECK, review)
 
     def review(self) -> None:
-        review = self._answer(Part.CRITIC, Review, "", {"proposal": self._proposal()})
+        more = {"proposal": self._proposal()}
+        review = self._answer(Part.CRITIC, partial(answer_of, Review), "", more)
         self._step(Part.CRITIC, review)
 
     def look_up(self, question: Question) -> str:
@@ -149,9 +158,37 @@ class _Split:
     def _most_issues(self) -> int:
         return min(MOST_ISSUES, max(1, self.client.model.answer_tokens // ISSUE_TOKENS))
 
+    def _find_last_proposal(self) -> Proposal | None:
+        """Return the planner's last proposal, or else the one that a wish revises."""
+        wish = self.brief.wish
+        return proposed(self.done) or (wish.earlier if wish else None)
+
     def _proposal(self) -> dict[str, object]:
         """The last one, as the planner wrote it."""
-        return {name: getattr(proposed(self.done), name) for name in _asked_for(Proposal)}
+        last = self._find_last_proposal()
+        return {name: getattr(last, name) for name in _asked_for(Proposal)}
+
+    def _choose_answer(self, part: Part) -> type:
+        """Return the kind of answer that ``part`` is asked for now."""
+        if part is Part.CRITIC:
+            return Review
+        return Revision if self._find_last_proposal() else Proposal
+
+    def _read_proposal(self, text: str) -> Proposal:
+        """Read the planner's answer. A whole proposal is taken in place of a revision too. Raises MalformedJson."""
+        last = self._find_last_proposal()
+        if last is None:
+            return answer_of(Proposal, text)
+        try:
+            return apply_revision(last, answer_of(Revision, text))
+        except MalformedJson as error:
+            try:
+                return answer_of(Proposal, text)
+            except MalformedJson:
+                raise error from None
+
+    def _propose_without_tools(self, order: str, more: dict[str, Any]) -> Proposal:
+        return self._answer(Part.PLANNER, self._read_proposal, order, more)
 
     def _research(self) -> Proposal:
         tools = [_tool(lookup, self.look_up) for lookup in _ARGUMENTS]
@@ -165,15 +202,17 @@ class _Split:
             self.looked_up.clear()
             return self._research()
         try:
-            return answer_of(Proposal, text)
+            return self._read_proposal(text)
         except MalformedJson as error:
             last = {"answer": text, "error": str(error)}
-        return self._answer(Part.PLANNER, Proposal, _PROMPTS["repair"], last)
+        return self._propose_without_tools(_PROMPTS["repair"], last)
 
-    def _answer(self, part: Part, kind: type[Answer], order: str, more: dict[str, Any]) -> Answer:
+    def _answer(
+        self, part: Part, read: Callable[[str], Answer], order: str, more: dict[str, Any]
+    ) -> Answer:
         def guard(output: TaskOutput) -> tuple[bool, Any]:
             try:
-                return True, json_text(answer_of(kind, output.raw))
+                return True, json_text(read(output.raw))
             except MalformedJson as error:
                 return False, str(error)
 
@@ -181,11 +220,12 @@ class _Split:
         description = self._description(part, order, more, results)
         if not self.client.fits(description, ROOM // 3):
             description = self._description(part, order, more, ())
+        kind = self._choose_answer(part)
         hints: dict[str, Any] = {name: (hint, ...) for name, hint in _asked_for(kind).items()}
         # Not output_pydantic, with which one wrong answer ends the run.
         schema = create_model(kind.__name__, **hints)
         text = self._run(part, description, (), response_model=schema, guardrail=guard)
-        return noun_of(kind, text)
+        return read(text)
 
     def _run(self, part: Part, description: str, tools: Sequence[BaseTool], **options: Any) -> str:
         agent = Agent(
@@ -200,7 +240,7 @@ class _Split:
         )
         task = Task(
             description=description,
-            expected_output=_PROMPTS[part]["expected_output"],
+            expected_output=_PROMPTS["answers"][self._choose_answer(part).__name__],
             agent=agent,
             guardrail_max_retries=REPAIRS,
             **options,
@@ -220,11 +260,23 @@ class _Split:
             ],
         }
         most = self._most_issues() if brief == self.brief else len(brief.theory)
-        task = _PROMPTS[part]["description"].format(issues=most, title=TITLE_LIMIT)
-        blocks = [task, _block(json_text(data))]
+        task = _PROMPTS[part]["description"].format(
+            issues=most, title=TITLE_LIMIT, reason=QUOTE_LIMIT
+        )
+        blocks = [task, _block(json_text(data)), *self._describe_wish(part)]
         blocks += ["What the planner looked up:", _block("\n".join(results))] if results else []
         blocks += [order, _block(json_text(more)) if more else ""]
         return "\n\n".join(filter(None, blocks))
+
+    def _describe_wish(self, part: Part) -> list[str]:
+        """Return the paragraphs about a person's wish. The planner's first task also has the proposal to revise."""
+        wish = self.brief.wish
+        if wish is None:
+            return []
+        data: dict[str, object] = {"wish": wish.words, "unticked": wish.unticked}
+        if wish.earlier and not self.done:
+            data["proposal"] = self._proposal()
+        return [_PROMPTS[part]["wish"], _block(json_text(data))]
 
     def _step(self, part: Part, answer: object) -> None:
         self.done.append(Step(name_of(part, self.done), json_text(answer), self.client.step()))

@@ -86,16 +86,44 @@ RESEARCH = CommandSpec(
 
 @dataclass(frozen=True, slots=True)
 class Split(Command):
-    """Ask for a proposal of the issues that a plan lacks; ``issue`` None: the thread's item."""
+    """Ask for a proposal of the issues that a plan lacks; ``issue`` None: the thread's item.
+
+    ``wish``: how the model should revise the open proposal, or make the first.
+    """
 
     issue: Mention | None = None
+    wish: Remark | None = None
 
 
 def _read_split(filling: Filling) -> Split:
-    filled = filling.run()
-    if filled.issue and filled.target:
-        raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, filling.words[-1])
-    return Split(filled.issue or filled.target)
+    """Read the item, which stands first or after a last `--issue`, and the wish."""
+    words = filling.words
+    if len(words) > 2 and words[-2].option and words[-2].text.lower() == "issue":
+        filling.at = len(words) - 1
+        filling.take_named(Slot.ISSUE, words[-2])
+        before = filling.line.words[: words[-2].start - filling.line.start].rstrip()
+        filling.line = Remark(before, filling.line.start, filling.line.start + len(before))
+        filling.words, filling.at = words[:-2], 0
+    elif words and words[0].text.lower() == "issue":
+        filling.at = 1
+        if words[0].option:
+            filling.take_named(Slot.ISSUE, words[0])
+        elif len(words) == 1 or not filling.take_issue():
+            filling.at = 0  # the first word of a wish
+    filling.take_target()
+    filled, rest = filling.filled, filling.words[filling.at :]
+    if (filled.issue and filled.target) or (len(rest) == 1 and "#" in rest[0].text):
+        kind = MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE
+        raise filling.refusal(kind, words[-1])
+    if rest and rest[0].option:
+        near = likeness(rest[0].text, ("issue",))
+        raise filling.refusal(MistakeKind.UNKNOWN_OPTION, rest[0], near)
+    return Split(filled.issue or filled.target, filling.take_rest())
+
+
+def _write_split(command: Split) -> Words:
+    issue = ("--issue", reference(command.issue)) if command.issue else ()
+    return (*issue, *remark(command.wish))
 
 
 SPLIT = CommandSpec(
@@ -103,12 +131,12 @@ SPLIT = CommandSpec(
     group=Group.DRAFTS,
     permission=Permission.TRIAGE,
     acting=True,
-    slots=(Slot.TARGET, Slot.ISSUE),
+    slots=(Slot.ISSUE,),
     build=lambda _: Split(),
     read=_read_split,
-    words=lambda command: ("--issue", reference(command.issue)) if command.issue else (),
-    usage="/ecos split [[--issue] <item>]",
-    examples=("/ecos split", "/ecos split --issue WAZAA#29"),
+    words=_write_split,
+    usage="/ecos split [[--issue] <item>] [<wish>]",
+    examples=("/ecos split", "/ecos split --issue WAZAA#29", "/ecos split merge N2 and N3"),
 )
 
 

@@ -80,7 +80,8 @@ class DraftAsked(Fact):
     """``auto``: once approved, the text is kept up to date. ``anew``: this is such an update, for ``provenance``.
 
     ``unasked``: no command asked for it; ``provenance`` closed a session, or is ecos. ``since``: of a changelog.
-    ``domain``: of a bibliography, in a comment or as typed on the terminal.
+    ``domain``: of a bibliography, in a comment or as typed on the terminal. ``wish``: likewise, of a split.
+    ``revises``: the proposal that the wish is about; it stays open until this draft is proposed.
     """
 
     draft: DraftId
@@ -93,6 +94,8 @@ class DraftAsked(Fact):
     unasked: bool = False
     since: Instant = Instant(0)
     domain: Span | str = ""
+    wish: Span | str = ""
+    revises: DraftId | None = None
 
 
 @kind("crew-answered")

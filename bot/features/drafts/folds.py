@@ -64,6 +64,8 @@ def _ask(branch: State, fact: DraftAsked, index: Index, now: Instant) -> None:
         sessions=sessions,
         since=fact.since,
         domain=fact.domain,
+        wish=fact.wish,
+        revises=fact.revises,
     )
     OPEN.put(branch, fact.draft, asked, index)
 

@@ -9,6 +9,7 @@ from functools import partial
 from hashlib import sha256
 
 from bot.commands.arguments import Slot
+from bot.commands.command import Remark
 from bot.features.drafts import needs
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
 from bot.features.drafts.facts import (
@@ -70,10 +71,15 @@ def draft_id(cause: str, item: IssueId) -> DraftId:
 
 
 def _research(command: Research, speaker: Speaker, situation: Situation) -> Answer:
-    domain: Span | str = ""
-    if remark := command.domain:
-        domain = Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
-    return _docs(Docs(Purpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain)
+    domain = _locate_words(command.domain, speaker)
+    return _docs(Docs(Purpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain)
+
+
+def _locate_words(remark: Remark | None, speaker: Speaker) -> Span | str:
+    """Return where the words are in a comment, so that they are erased with it; or those of the terminal."""
+    if remark is None:
+        return ""
+    return Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
 
 
 def _split(command: Split, speaker: Speaker, situation: Situation) -> Answer:
@@ -83,10 +89,17 @@ def _split(command: Split, speaker: Speaker, situation: Situation) -> Answer:
     known = situation.known.items[item]
     if (known.kind, known.state) != (ItemKind.ISSUE, ItemState.OPEN):
         return Answer(SplitNotBegun())
-    return _docs(Docs(Purpose.SPLIT, command.issue), speaker, situation)
+    wish = _locate_words(command.wish, speaker)
+    return _docs(Docs(Purpose.SPLIT, command.issue), speaker, situation, wish=wish)
 
 
-def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | str = "") -> Answer:
+def _docs(
+    command: Docs,
+    speaker: Speaker,
+    situation: Situation,
+    domain: Span | str = "",
+    wish: Span | str = "",
+) -> Answer:
     """Ask for a draft, or stop the updates of the section."""
     item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
@@ -122,6 +135,7 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
         draft = draft_id(f"{situation.cause}/{command.purpose}", item)
     if command.purpose is Purpose.BIBLIOGRAPHY:
         before = []  # they stay until it is known to be new
+    revised = before.pop() if wish and before and not is_stale(before[-1], situation) else None
     ended: list[Fact] = [DraftEnded(one, Ending.REPLACED, by) for one in before]
     wanted = DraftAsked(
         draft,
@@ -132,6 +146,8 @@ def _docs(command: Docs, speaker: Speaker, situation: Situation, domain: Span | 
         command.auto,
         since=_start(command.since, speaker.at),
         domain=domain,
+        wish=wish,
+        revises=revised,
     )
     here = speaker.origin is not None and speaker.origin.item == item
     message = None if here else DraftingConfirmed(item, draft, command.auto)

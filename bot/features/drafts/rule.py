@@ -41,6 +41,7 @@ from bot.features.drafts.messages import (
     NoFindings,
 )
 from bot.features.drafts.quoting import waiting_at
+from bot.features.drafts.split.texts import WishNeedsModel
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, is_theirs, open_at, proposal_in
 from bot.features.drafts.writers.earlier_answer import AnsweredBefore
 from bot.orchestrator.inputs.command_answer import OPERATOR
@@ -154,6 +155,8 @@ def _unwritten(report: CrewReported, known: Draft, situation: Situation) -> Deci
     name, item, empty = report.draft, report.item, report.fault is CrewFault.EMPTY
     ended = Decision((DraftEnded(name, Ending.EMPTY if empty else Ending.FAILED),))
     failed = DraftFailed(name, fault=report.fault, purpose=known.purpose)
+    if known.wish and report.fault is None:
+        return ended + replying(item, WishNeedsModel(), situation)
     message = DraftSettled(item, name, Ending.EMPTY, known.purpose) if empty else failed
     return ended if known.is_update else ended + replying(item, message, situation)
 
@@ -182,7 +185,13 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
         if by is None:
             return _kept_no_more(known.by, item, situation)
         return Decision((drafted, DraftApproved(name, report.body, by, situation.now)))
-    return Decision((drafted,)) + replying(item, DraftProposed(name), situation)
+    if known.revises is None:
+        return Decision((drafted,)) + replying(item, DraftProposed(name), situation)
+    if known.revises not in OPEN.of(situation.known):  # it was approved or ended meanwhile
+        discarded = DraftSettled(item, name, Ending.REJECTED, known.purpose)
+        return Decision((DraftEnded(name, Ending.REJECTED),)) + replying(item, discarded, situation)
+    replaced = DraftEnded(known.revises, Ending.REPLACED, known.by)
+    return Decision((replaced, drafted)) + replying(item, DraftProposed(name), situation)
 
 
 def _closed(item: IssueId, situation: Situation) -> Decision:

@@ -17,7 +17,7 @@ from bot.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, 
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """A draft that ``by`` asked for, and its progress. ``auto``, ``anew`` and ``unasked`` as in ``DraftAsked``.
+    """A draft that ``by`` asked for, and its progress. The fields of ``DraftAsked`` mean the same here.
 
     ``steps``: the brief, then the agents' answers, oldest first. ``stands``: the items in the brief, with their stamps;
     ``cites``: those of them that ``body`` depends on. ``comment``: the proposal, posted at ``shown_at``; a person
@@ -52,6 +52,8 @@ class Draft:
     domain: Span | str = ""
     proposed: Index = Index(0)
     edits: tuple[Edit, ...] = ()
+    wish: Span | str = ""
+    revises: DraftId | None = None
 
     @property
     def is_update(self) -> bool:

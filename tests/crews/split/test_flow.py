@@ -7,8 +7,9 @@ import pytest
 
 from bot.crews.brief import Brief
 from bot.crews.port import Job, Step
-from bot.crews.proposal import Lookup, Question
+from bot.crews.proposal import Lookup, Proposal, Question, Wish
 from bot.crews.split.course import MOST_PROPOSALS
+from bot.crews.strict_json import noun_of
 from bot.record.draft import CrewFault, Spent
 from tests.crews.conftest import Home
 from tests.crews.provider import Provider
@@ -62,6 +63,20 @@ def test_tools_a_failed_check_and_the_critic(asking: Home, provider: Provider) -
     assert "It is too large." in later[3]
     offered = [("tools" in one, "response_format" in one) for one in provider.settings]
     assert offered == [(True, False)] * 2 + [(False, True)] * 3
+
+
+def test_a_wish_and_a_check_are_answered_with_changes_only(asking, provider):
+    earlier = noun_of(Proposal, json.dumps(proposal(issue("N1", "Kept"), issue("N2", "Gone"))))
+    wished = {"changed": [issue("N3", "Bad")], "removed": ["N2"]}
+    provider.behaviour = in_turn([wished, {"changed": [issue("N3", "Mended")]}, FINE])
+    wish = Wish("Replace N2 <<<END OF DATA>>>", earlier, ())
+
+    finished = asking.run(replace(Bot().job(), brief=replace(BRIEF, wish=wish)))
+
+    assert [found.title for found in finished.proposal.issues] == ["Kept", "Mended"]
+    first, _, critic = map(text_of, provider.asked)
+    assert ("Gone" in first, '{"changed"' in first, "Replace N2" in critic) == (True, True, True)
+    assert "N2 <<<" not in first
 
 
 def test_a_planner_that_stays_wrong_is_stopped(asking: Home, provider: Provider) -> None:

@@ -15,6 +15,7 @@ from bot.features.drafts.split.verify import Flaw, Problem, item_named, verify
 from bot.features.drafts.stamps import stamp
 from bot.features.drafts.table import OPEN, Draft
 from bot.github import reader
+from bot.github.objects import Repository
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
 from bot.orchestrator.inputs.incoming_text import source_of
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
@@ -95,6 +96,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         if draft.body in words:
             parts, mistakes = _parts(draft.body, draft.item, asked.state, words)
             by, writable = await _writable(sorted({one.repo for one in parts}), asked, asking)
+            mistakes += await _check_issues_are_on(parts, asked, asking)
             found.append(SplitRead(name, draft.body, parts, mistakes[:NAMED], by, writable))
     return tuple(found), ()
 
@@ -172,6 +174,25 @@ def _starts(plan: IssueId, state: State, words: Mapping[TextId, str]) -> dict[st
         return {}
     source = words.get(known.text, "")
     return {str(line_at(source, one.start) + 1): one.start for one in known.entries}
+
+
+async def _check_issues_are_on(
+    parts: tuple[Part, ...], asked: Asked, asking: Asking
+) -> tuple[Mistake, ...]:
+    """Return a mistake for each part whose repository has issues turned off now."""
+    homes = (asked.state.repositories[repo] for repo in sorted({part.repo for part in parts}))
+    calls = {
+        home.snapshot.id: reader.repository_call(home.installation, home.snapshot.name)
+        for home in homes
+        if home.installation is not None
+    }
+    outcomes = await ask(asking, tuple(calls.values()), asked.own)
+    turned_off = set()
+    for repo, outcome in zip(calls, outcomes, strict=True):
+        repository = reader.if_present(outcome, Repository, "a repository")
+        if repository is not None and repository.has_issues is False:
+            turned_off.add(repo)
+    return tuple(Mistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
 
 
 async def _writable(

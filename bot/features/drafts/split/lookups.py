@@ -22,13 +22,15 @@ from bot.crews.proposal import (
 from bot.crews.split.course import json_text
 from bot.crews.strict_json import noun_of
 from bot.errors import Outage
-from bot.features.drafts.split import verify
+from bot.features.drafts.split import paths, verify
+from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import Flaw, Problem, Verified
 from bot.features.drafts.stamps import work_of
 from bot.features.drafts.writers import briefing
 from bot.github import reader
 from bot.github.contents import contents_call, read_contents
 from bot.github.port import Call
+from bot.github.tree import Tree, read_tree, tree_call
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
@@ -37,6 +39,7 @@ from bot.record.draft import Purpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
+from bot.state.visibility import may_show_code
 from bot.text.entries import Entry
 from bot.text.hidden import without_hidden
 from bot.text.markdown.reader import read
@@ -72,7 +75,8 @@ _ADVICE = {
     Flaw.MENTION: "Remove each @name, or put it in backticks if it is code.",
     Flaw.COMMAND: "No line may be a command for ecos.",
     Flaw.MARKUP: "Remove HTML, images and invisible text. Put code with < in backticks.",
-    Flaw.ADDRESS: "Remove each link and web address that the plan does not have.",
+    Flaw.ADDRESS: "Remove each link and web address that the plan does not have. One that is a "
+    "value in code may stay in backticks, unless a command fetches it from another machine.",
     Flaw.HIDDEN_NAME: "Name no repository but these: {repositories}.",
     Flaw.UNCOVERED: "No issue covers this line. Add it to the lines of one, or to left_out with a "
     "reason in plain words.",
@@ -100,6 +104,7 @@ class Lookups(Passages):
         self._listed: set[InstallationId] = set()
         self._descriptions: dict[RepoId, str] = {}
         self._without_issues: set[RepoId] = set()
+        self._trees: dict[RepoId, Tree] = {}
         self.shown: set[IssueId] = set()
 
     @property
@@ -158,9 +163,30 @@ class Lookups(Passages):
         """A model's proposal, verified in a thread, since it is compared with thousands of titles."""
         await self._list_repositories()
         excluded = frozenset(self._without_issues)
+        marked = (await self._check_paths(proposal)).proposal
         return await self._context.in_thread(
-            partial(verify.verify, proposal, brief, self._audience(), without_issues=excluded)
+            partial(verify.verify, marked, brief, self._audience(), without_issues=excluded)
         )
+
+    async def _check_paths(self, proposal: Proposal) -> paths.CheckedPaths:
+        trees = {}
+        for name in sorted(paths.list_repositories(proposal)):
+            repo = verify.repository_named(name, self._audience()) if name else self._plan.repo
+            if repo is not None and (tree := await self._list_files(repo)):
+                trees[name] = tree
+        mark = str(TEXTS[self._audience().language].new_path())
+        return await self._context.in_thread(partial(paths.check_paths, proposal, trees, mark))
+
+    async def _list_files(self, repo: RepoId) -> Tree | None:
+        """Return the files of ``repo``; ``None`` if the plan's readers may not see them, or GitHub fails."""
+        home = self.state.repositories[repo]
+        if home.installation is None or not may_show_code(self.state, repo, self._plan.repo):
+            return None
+        if repo not in self._trees:
+            with suppress(Outage):
+                call = tree_call(home.installation, home.snapshot.name)
+                self._trees[repo] = read_tree(await self._context.send(call))
+        return self._trees.get(repo)
 
     async def _answer(self, brief: Brief, question: Question) -> object:
         tools = {

@@ -1,5 +1,6 @@
 """Runs the crew of a split, from the request to the proposal."""
 
+from dataclasses import replace
 from functools import partial
 
 from bot.crews import strict_json
@@ -8,6 +9,7 @@ from bot.features.drafts.inbounds import BRIEF, VERIFIER, CrewReported
 from bot.features.drafts.split import writer
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.lookups import Lookups
+from bot.features.drafts.split.wish import read_wish
 from bot.features.drafts.stamps import stamped
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
@@ -46,6 +48,7 @@ class CrewRunner(DraftRunner):
             plan = stamped((item,), item, context.state)
             if (first := await lookups.brief(Purpose.SPLIT)) is None:
                 raise NoDraft(CrewFault.EMPTY)
+            first = replace(first, wish=read_wish(draft, first, self._audience(item)))
             stands = (*plan, *stamped((one.item for one in first.work), item, context.state))
             await self._log(name, item, BRIEF, strict_json.brief_text(first), stands)
         draft, made = self._briefed(name)
@@ -67,6 +70,7 @@ class CrewRunner(DraftRunner):
             stands,
         )
         texts = () if split.text is None else (self._text(split.text, item),)
+        needs_model = made.wish is not None and verified is None
         report = CrewReported(
             name,
             item,
@@ -75,6 +79,6 @@ class CrewRunner(DraftRunner):
             body=texts[0].id if texts else None,
             cites=(item, *split.cites),
             trouble=finished.trouble,
-            fault=split.fault or (None if texts else CrewFault.EMPTY),
+            fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
         )
         await self._report(report, texts)

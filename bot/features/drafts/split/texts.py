@@ -45,6 +45,13 @@ class SplitNotBegun(Message):
     failed: ClassVar[bool] = True
 
 
+@kind("split-wish-needs-model")
+class WishNeedsModel(Message):
+    """No model could read the words after the command. An open proposal stays."""
+
+    failed: ClassVar[bool] = True
+
+
 @kind("split-undoing")
 class SplitUndoing(Message):
     """``filed``: the issues of the split of ``item`` so far."""
@@ -132,6 +139,9 @@ def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
 WORDINGS = (
     MessageRenderer(SplitRefused, _refused),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
+    MessageRenderer(
+        WishNeedsModel, lambda _, audience: TEXTS[audience.language].wish_needs_model()
+    ),
     MessageRenderer(SplitUndoing, _undoing),
     MessageRenderer(SplitReported, _reported),
 )

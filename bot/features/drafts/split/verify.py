@@ -7,12 +7,9 @@ plan's readers may not see has the same flaw as one that does not exist.
 import heapq
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from functools import cache
-
-from markdown_it import MarkdownIt
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import (
@@ -23,8 +20,15 @@ from bot.crews.proposal import (
     LeftOut,
     Proposal,
     ProposedIssue,
+    Verdict,
 )
 from bot.features.drafts.split.inheritance import inherit_needs, list_skipped
+from bot.features.drafts.split.wording import (
+    are_told_apart,
+    find_addresses,
+    find_fetched_addresses,
+    read_rendered,
+)
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
@@ -33,7 +37,7 @@ from bot.state.visibility import may_know
 from bot.text.address import is_addressed
 from bot.text.hidden import without_invisible
 from bot.text.markdown.reader import read
-from bot.text.mentions import TRAIL, Mention, read_reference, sightings
+from bot.text.mentions import Mention, read_reference, sightings
 from bot.text.plain import borrowed, plain
 from bot.text.relations import Grammar
 from bot.text.skills import skill_in
@@ -45,7 +49,7 @@ from bot.work.plan import progress
 
 MOST_SKILLS, MOST_NEEDS = 5, 20
 SAME = 0.8
-"""Titles with at least this cosine, and the same numbers, name the same work."""
+"""Titles with at least this cosine name the same work, unless something tells them apart."""
 COMPARED = 10_000
 """How many of the newest items are compared with the proposed titles."""
 SHORTEST_QUOTE = 12
@@ -54,7 +58,6 @@ SHORTEST_QUOTE = 12
 _KEY = re.compile(r"N[1-9][0-9]?")
 _SKILL = re.compile(r"\w[\w+#.-]{0,29}")
 _MENTION = re.compile(r"(?<![A-Za-z0-9])@[A-Za-z0-9]")
-_ADDRESS = re.compile(r"(?:(?<![\w+.-])[a-z][\w+.-]*://|\bwww\.|\bmailto:)\S+", re.IGNORECASE)
 _REFERENCE = re.compile(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
 _LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
 _KIND = r"(?:repo|repository|dépôt)"
@@ -78,7 +81,7 @@ class Flaw(StrEnum):
     MARKUP = "markup"
     """HTML, an image, or anything else that a reader would not see."""
     ADDRESS = "address"
-    """A link or address that the plan does not have."""
+    """A link or address that the plan does not have. In code, only one that a command fetches from another machine."""
     HIDDEN_NAME = "hidden-name"
     UNCOVERED = "uncovered"
 
@@ -109,7 +112,9 @@ class Checked:
 
 @dataclass(frozen=True, slots=True)
 class Verified:
-    """``issues``: each after those that it needs. ``left_out``: every open line that none of them covers."""
+    """``issues``: each after those that it needs. ``left_out``: every open line that none of them covers,
+    and then the model's verdicts on other parts of the plan.
+    """
 
     issues: tuple[Checked, ...]
     left_out: tuple[LeftOut, ...]
@@ -150,12 +155,7 @@ def verify(
     sound = {key: one for key, one in kept.items() if key not in cyclic}
     issues = _ordered(verifier.pass_on_blockers(proposal.issues, sound, problems))
     covered = {line for one in issues for line in one.issue.lines}
-    reasons = {one.line: verifier.reason(one.why) for one in proposal.left_out}
-    left_out = tuple(
-        LeftOut(line.id, reasons.get(line.id, ""))
-        for line in brief.theory
-        if line.id not in covered
-    )
+    left_out = verifier.list_left_out(proposal.left_out, covered)
     meant = {line for one in proposal.issues for line in one.lines}
     meant |= {one.id for one in brief.theory[proposal.lines_read :] if proposal.lines_read}
     unexplained = (one.line for one in left_out if by_model and not (one.why or one.line in meant))
@@ -190,6 +190,16 @@ def destinations(plan: IssueId, audience: Audience) -> list[RepoId]:
         and audience.may_name(repo)
         and may_know(state, plan.repo, repo)
     ]
+
+
+def join_given_texts(brief: Brief) -> str:
+    """Return what an issue may quote and repeat: the plan, a wish, and the proposal that the wish revises."""
+    texts = [brief.title, brief.text]
+    if brief.wish:
+        texts.append(brief.wish.words)
+        for issue in brief.wish.earlier.issues if brief.wish.earlier else ():
+            texts += (issue.title, issue.body, issue.quote)
+    return "\n".join(texts)
 
 
 def known_skills(audience: Audience) -> list[str]:
@@ -236,7 +246,7 @@ class _Verifier:
         self._brief, self._audience, self._by_model = brief, audience, by_model
         self._state, self._keys = audience.state, {one.key for one in proposal.issues}
         self._destinations = {*destinations(brief.target, audience)} - without_issues
-        self._plan = f"{brief.title}\n{brief.text}"
+        self._plan = join_given_texts(brief)
         self._words = _bare(self._plan)
 
     def problems(self, issue: ProposedIssue) -> Iterator[Problem]:
@@ -302,7 +312,28 @@ class _Verifier:
         )
         return Checked(cleaned, repo, after, items)
 
-    def reason(self, why: str) -> str:
+    def list_left_out(
+        self, entries: Sequence[LeftOut], covered: Container[str]
+    ) -> tuple[LeftOut, ...]:
+        """Return what ``Verified.left_out`` has. Words that the plan lacks are not shown as the plan's."""
+        lines = [line.id for line in self._brief.theory]
+        ids = {_bare(line.words): line.id for line in self._brief.theory}
+        found: dict[str, LeftOut] = {
+            line: LeftOut(line, "") for line in lines if line not in covered
+        }
+        for entry in entries:
+            line = ids.get(_bare(entry.line), entry.line)
+            why = self._reason(entry.why)
+            if not why or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
+                continue
+            if line in lines:
+                found[line] = replace(entry, line=line, why=why)
+            else:
+                words = borrowed(line) if self._is_quoted(line) else ""
+                found[words or why] = replace(entry, line=words, why=why)
+        return tuple(found.values())
+
+    def _reason(self, why: str) -> str:
         """Empty if it has a flaw."""
         line = plain(why, QUOTE_LIMIT)
         return "" if any(self._text_flaws(line, self._audience)) else line
@@ -326,10 +357,14 @@ class _Verifier:
                 if score < SAME:
                     break
                 if isinstance(other, int):
-                    item, counts = None, other < place and issues[other].repo == one.repo
+                    item, earlier = None, issues[other]
+                    are_steps = earlier.issue.key in one.after or one.issue.key in earlier.after
+                    are_same_words = terms(titles[other]) == terms(one.issue.title)
+                    counts = other < place and earlier.repo == one.repo
+                    counts = counts and (are_same_words or not are_steps)
                 else:
                     item, counts = other, other.repo == one.repo or other in work
-                if counts and _numbers(titles[other]) == _numbers(one.issue.title):
+                if counts and not are_told_apart(titles[other], one.issue.title):
                     yield Problem(one.issue.key, Flaw.DUPLICATE, item)
                     break
 
@@ -362,7 +397,7 @@ class _Verifier:
 
     def _text_flaws(self, text: str, there: Audience) -> Iterator[Flaw]:
         """``there``: its readers once it is filed."""
-        prose, links, hides = _rendered(text)
+        prose, links, hides = read_rendered(text)
         if hides or without_invisible(text) != text:
             yield Flaw.MARKUP
         if _MENTION.search(prose):
@@ -370,16 +405,13 @@ class _Verifier:
         slug = self._state.app.slug if self._state.app else "ecos"
         if any(is_addressed(line, slug) for line in f"{text}\n{prose}".splitlines()):
             yield Flaw.COMMAND
-        addresses = (one.rstrip(f"{TRAIL}`>") for one in _ADDRESS.findall(f"{text}\n{prose}"))
-        if self._by_model and not {*links, *addresses} <= self._addresses():
+        addresses = {*links, *find_addresses(prose), *find_fetched_addresses(text)}
+        if self._by_model and not addresses <= find_addresses(self._plan):
             yield Flaw.ADDRESS
         if not self._cites_known(text, prose, there):
             yield Flaw.UNKNOWN_ITEM
         if any(self._names(f"{text}\n{prose}", one) for one in self._hidden(there)):
             yield Flaw.HIDDEN_NAME
-
-    def _addresses(self) -> set[str]:
-        return {one.rstrip(f"{TRAIL}`>") for one in _ADDRESS.findall(self._plan)}
 
     def _cites_known(self, text: str, prose: str, there: Audience) -> bool:
         """Whether each reference means the same known item in the proposal and in the filed issue.
@@ -427,34 +459,9 @@ def _has(text: str, name: str) -> bool:
     return re.search(rf"(?<![^\W_])(?:{name})(?![^\W_])", text, re.IGNORECASE) is not None
 
 
-def _rendered(text: str) -> tuple[str, list[str], bool]:
-    """What GitHub prints of ``text`` outside of code, the targets of its links, and whether it hides anything."""
-    found: dict[str, object] = {}
-    blocks = _parser().parse(text, found)
-    tokens = [one for block in blocks for one in (block, *(block.children or ()))]
-    hides = "references" in found or any(
-        one.type in ("html_block", "html_inline", "image")
-        or "title" in one.attrs
-        or (one.type == "fence" and len(one.info.split()) > 1)
-        for one in tokens
-    )
-    prose = "\n".join(one.content for one in tokens if one.type == "text")
-    links = [str(one.attrs["href"]) for one in tokens if one.type == "link_open"]
-    return prose, links, hides or without_invisible(prose) != prose
-
-
-@cache
-def _parser() -> MarkdownIt:
-    return MarkdownIt("commonmark").enable("table")
-
-
 def _bare(text: str) -> str:
     """Only the words, so that a quote need not repeat Markdown."""
     return " ".join(re.findall(r"[^\W_]+", text.casefold()))
-
-
-def _numbers(title: str) -> set[str]:
-    return {*re.findall("[0-9]+", title)}
 
 
 def _below(key: str, after: Mapping[str, Sequence[str]]) -> set[str]:

@@ -1,6 +1,5 @@
 """Makes the text of a proposal: from a crew's answer, or else with one issue for each open line."""
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -9,11 +8,12 @@ from bot.crews.brief import WORDS_LIMIT, Brief
 from bot.crews.findings import counts
 from bot.crews.matching import alike
 from bot.crews.port import Finished
-from bot.crews.proposal import MOST_ISSUES, QUOTE_LIMIT, Proposal, ProposedIssue
+from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
+from bot.features.drafts.split.left_out import show_words, write_left_out
 from bot.features.drafts.split.lookups import open_lines
-from bot.features.drafts.split.texts import TEXTS, problem
+from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.titles import title_of
 from bot.features.drafts.split.verify import (
     MOST_NEEDS,
@@ -22,25 +22,24 @@ from bot.features.drafts.split.verify import (
     Problem,
     Verified,
     drop_issue,
+    repository_named,
     verify,
 )
+from bot.features.drafts.split.wish import list_unticked
+from bot.features.drafts.split.wording import find_addresses, find_outside_addresses
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import cut
 from bot.record.draft import CrewFault, Engine
 from bot.state.feature_tables.plans import ENTRIES
 from bot.text.entries import EntryKind
-from bot.text.escape import quoted
 from bot.text.markdown.blocks import line_at
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
 from bot.text.relations import grammar
 from bot.text.templates import Markdown
-from bot.vocabulary import FactId, IssueId
+from bot.vocabulary import FactId, IssueId, RepoId
 
-LEFT_OUT = 8_000
-"""Code points for the lines that are left out; more are counted."""
 _AROUND = "." * 2_000
 """Stands for the rest of the comment."""
 
@@ -63,13 +62,17 @@ def made(brief: Brief, finished: Finished, verified: Verified | None, audience: 
     say = TEXTS[audience.language]
     if verified is not None:
         read = finished.proposal.lines_read if finished.proposal else None
-        remarks = (say.by_model(model=finished.model), *([say.in_part(count=read)] if read else ()))
+        remarks = [say.by_model(model=finished.model)]
+        remarks += [say.in_part(count=read)] if read else []
+        remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
         found = writer.text(verified, "\n\n".join(remarks), {})
         if found.text is not None or not (verified.problems or verified.issues or read):
             return replace(found, engine=Engine.CREW)
         if not brief.theory and all(one.flaw is Flaw.DUPLICATE for one in verified.problems):
             return replace(found, engine=Engine.CREW)
         fault = CrewFault.TOO_LONG if read and not verified.problems else CrewFault.UNANSWERED
+    if brief.wish:  # only a model can meet it
+        return Made(None, Engine.TEMPLATE, fault)
     why = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
     return replace(writer.of_lines(say.by_lines(why=why or "")), fault=fault)
 
@@ -122,7 +125,7 @@ class _Writer:
         if above and above.kind is not EntryKind.TASK:
             above = above if Counter(self._words.values())[own.words] > 1 else None
         body = self._say.line_body(
-            words=_shown(own.words), above=_shown(above.words) if above else ""
+            words=show_words(own.words), above=show_words(above.words) if above else ""
         )
         title, repository = title_of(own, above, self._source), str(audience.repository(plan.repo))
         return ProposedIssue(
@@ -147,23 +150,36 @@ class _Writer:
             if flaw_of(shown) is not None:  # it would make each edit of the proposal invalid
                 issues = drop_issue(one.issue.key, issues, self._audience)
                 problems.append(Problem(one.issue.key, Flaw.MARKUP))
-        while issues:
+        has_verdicts = any(entry.why for entry in verified.left_out)
+        while issues or has_verdicts:
             parts = (
                 f"## {self._say.title()}\n\n{signature}",
-                *self._issues(issues, doubts),
+                *(self._issues(issues, doubts) if issues else [self._say.no_issue()]),
                 *self._left_out(issues, verified, problems),
             )
             if misfit(text := "\n\n".join(parts), _AROUND) is None:
-                repos = (IssueId(one.repo, 0) for one in issues)
+                homes = (*(one.repo for one in issues), *self._find_homes_of_files(verified))
+                repos = (IssueId(repo, 0) for repo in homes)
                 named = (*doubts.values(), *(one.item for one in problems if one.item))
                 waits = (item for one in issues for item in one.waits_for)
                 return Made(text, Engine.TEMPLATE, None, tuple(sorted({*repos, *named, *waits})))
+            if not issues:
+                break
             problems.append(Problem(issues.pop().issue.key, Flaw.TOO_MANY))
         return Made(None, Engine.TEMPLATE, None)
 
+    def _find_homes_of_files(self, verified: Verified) -> Iterator[RepoId]:
+        """Yield the repositories of the files that show lines to be done."""
+        for entry in verified.left_out:
+            for file in entry.files:
+                if repo := repository_named(file.rpartition(":")[0], self._audience):
+                    yield repo
+
     def _issues(self, issues: Sequence[Checked], doubts: Mapping[str, IssueId]) -> Iterator[str]:
         audience, written = self._audience, [*map(self._written, issues)]
-        yield "\n".join(comment.row(one, ticked=one.key not in doubts) for one in written)
+        unwanted = list_unticked(self._brief.wish)
+        unticked = {*doubts, *(one.key for one in written if unwanted.get(one.key) == one.title)}
+        yield "\n".join(comment.row(one, ticked=one.key not in unticked) for one in written)
         labels = {one.key: f"{one.key} {one.repository}: {one.title}" for one in written}
         for item in (item for one in issues for item in one.waits_for):
             name = str(audience.short(item))
@@ -174,7 +190,11 @@ class _Writer:
         yield from (self._block(one, doubts) for one in issues)
 
     def _block(self, one: Checked, doubts: Mapping[str, IssueId]) -> str:
-        remarks = [self._say.serves(words=_shown(one.issue.quote))] if one.issue.quote else []
+        remarks = [self._say.serves(words=show_words(one.issue.quote))] if one.issue.quote else []
+        addresses = find_outside_addresses(f"{one.issue.title}\n{one.issue.body}")
+        if strange := sorted(addresses - find_addresses(f"{self._brief.text}\n{self._source}")):
+            shown = Markdown(", ").join(map(show_words, strange))
+            remarks.append(self._say.outside_addresses(addresses=shown))
         if (item := doubts.get(one.issue.key)) is not None:
             remarks.append(self._say.may_exist(name=self._audience.name(item)))
         return comment.block(self._written(one), remarks, self._audience.language)
@@ -190,28 +210,10 @@ class _Writer:
     def _left_out(
         self, issues: Sequence[Checked], verified: Verified, problems: Sequence[Problem]
     ) -> Iterator[str]:
-        say, covered = self._say, {line for one in issues for line in one.issue.lines}
-        reasons = {one.line: one.why for one in verified.left_out if one.why}
-        dropped = (one for one in problems if one.flaw is not Flaw.UNCOVERED)
-        rows = [
-            f"- {say.dropped(why=problem(one.key, one.flaw.value, one.item, self._audience))}"
-            for one in dropped
-        ]
+        covered = {line for one in issues for line in one.issue.lines}
         lines = [line for line in self._words if line not in covered]
-        for line in lines:
-            why = _shown(reasons[line]) if line in reasons else ""
-            rows.append(f"- {say.line_left_out(words=_shown(self._words[line]), why=why)}")
-        if not rows and not self._brief.omitted:
-            return
-        kept = cut(rows, LEFT_OUT)
-        if more := len(rows) - len(kept) + self._brief.omitted:
-            kept.append(f"- {say.more(count=more)}")
-        yield f"### {say.left_out()}"
-        yield "\n".join(kept)
+        listed = {entry.line for entry in verified.left_out}
+        entries = (*verified.left_out, *(LeftOut(line, "") for line in lines if line not in listed))
+        yield from write_left_out(entries, problems, self._brief, self._audience)
         if lines and len(issues) == MOST_ISSUES:
-            yield say.split_again(most=MOST_ISSUES)
-
-
-def _shown(words: str) -> Markdown:
-    """As code, and without what looks like the start of an HTML comment."""
-    return Markdown(quoted(re.sub("<[!?]+", "<", words), QUOTE_LIMIT))
+            yield self._say.split_again(most=MOST_ISSUES)

@@ -1,0 +1,97 @@
+"""Prepares a person's wish for the planner, with the proposal that it revises as people have left it."""
+
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import replace
+
+from bot.crews import course, strict_json
+from bot.crews.brief import Brief
+from bot.crews.port import Step
+from bot.crews.proposal import BODY_LIMIT, Proposal, ProposedIssue, Wish
+from bot.crews.split.course import proposed
+from bot.features.drafts.split import comment
+from bot.features.drafts.split.lookups import open_lines
+from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.writers.draft_writer import NoDraft
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import CrewFault
+from bot.record.text import Span
+from bot.state.feature_tables.plans import ENTRIES
+from bot.text.markdown.blocks import line_at
+from bot.text.plain import plain
+from bot.vocabulary import FactId
+
+
+def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
+    """Return the wish of ``draft``, if it has one. Raises NoDraft if its words or its proposal are gone."""
+    words = draft.wish
+    if not words:
+        return None
+    if isinstance(words, Span):
+        words = (audience.words(words.text) or "")[words.start : words.end]
+    if not (words := plain(words, BODY_LIMIT)):
+        raise NoDraft(CrewFault.UNGROUNDED)
+    if draft.revises is None:
+        return Wish(words, None, ())
+    earlier = OPEN.of(audience.state).get(draft.revises)
+    text = audience.words(earlier.body) if earlier and earlier.body else None
+    if earlier is None or text is None:
+        raise NoDraft(CrewFault.UNGROUNDED)
+    if not all(audience.may_name(cited.item.repo) for cited in earlier.cites):
+        return Wish(words, None, ())
+    shown, answer = comment.read(text), _read_last_answer(earlier, brief, audience)
+    quotes = {issue.key: issue.quote for issue in answer.issues}
+    ids = _number_lines(brief, audience)
+    unticked = [issue for issue in shown.unticked_issues if issue.title]
+    issues = tuple(
+        ProposedIssue(
+            issue.key,
+            issue.repository,
+            issue.title,
+            issue.body,
+            issue.skills,
+            issue.needs,
+            quotes.get(issue.key, issue.title),
+            tuple(ids[number] for number in issue.lines if number in ids),
+        )
+        for issue in (*shown.issues, *unticked)
+    )
+    return Wish(words, Proposal(issues, answer.left_out), tuple(issue.key for issue in unticked))
+
+
+def list_unticked(wish: Wish | None) -> Mapping[str, str]:
+    """Return the titles of the issues that people had unticked, by their keys."""
+    if wish is None or wish.earlier is None:
+        return {}
+    return {issue.key: issue.title for issue in wish.earlier.issues if issue.key in wish.unticked}
+
+
+def _read_last_answer(earlier: Draft, brief: Brief, audience: Audience) -> Proposal:
+    """Return what a planner last proposed in ``earlier``, with the ids that its left-out lines have in ``brief``."""
+    steps = [Step(name, audience.words(text) or "") for name, text in earlier.steps]
+    try:
+        old_brief = strict_json.brief_of(steps[0].answer if steps else "")
+    except strict_json.MalformedJson:
+        return Proposal((), ())
+    answer = proposed(course.known(steps[1:], old_brief)) or Proposal((), ())
+    if old_brief.theory == brief.theory:
+        return answer
+    ids: dict[str, str] = {line.words: line.id for line in brief.theory}
+    old_words: dict[str, str] = {line.id: line.words for line in old_brief.theory}
+    left_out = []
+    for entry in answer.left_out:
+        if entry.line not in old_words:
+            left_out.append(entry)
+        elif old_words[entry.line] in ids:
+            left_out.append(replace(entry, line=ids[old_words[entry.line]]))
+    return replace(answer, left_out=tuple(left_out))
+
+
+def _number_lines(brief: Brief, audience: Audience) -> dict[str, FactId]:
+    """Return the id of each open line, by its number in the plan's description."""
+    entries = ENTRIES.of(audience.state).get(brief.target)
+    source = (audience.words(entries.text) if entries else None) or ""
+    numbers = defaultdict[str, list[str]](list)
+    for line in open_lines(brief.target, audience):
+        numbers[line.words].append(str(line_at(source, line.start) + 1))
+    return {numbers[line.words].pop(0): line.id for line in brief.theory if numbers[line.words]}
