@@ -34,6 +34,7 @@ LONGEST_RUN = 86_400
 """Seconds of a day; the budget of a day covers no longer run."""
 SMALLEST_CONTEXT = 2_048
 """Tokens for the instructions, one pair and an answer."""
+_TIMEOUTS_IN_A_RUN = 5
 _MOST_TOKENS = 100_000_000
 _NAMED = re.compile(r"(?:export )?\w+_API_KEY=")
 _MILLION = 1_000_000
@@ -68,11 +69,11 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
     model = replace(model, timeout=Duration(1000 * timeout))
     route(model)
     # A slow model needs one setting, not three: the limits of a run that are not set grow with the timeout.
-    slower = max(1, model.timeout / Model().timeout)
+    shortest_run = min(_TIMEOUTS_IN_A_RUN * timeout, LONGEST_RUN)
     if not environment.get(deadline, "").strip():
-        seconds = min(round(seconds * slower), LONGEST_RUN)
+        seconds = max(seconds, shortest_run)
     if not environment.get(BUDGETS[0], "").strip():
-        run = replace(run, millis=round(run.millis * slower))
+        run = replace(run, millis=max(run.millis, 1000 * shortest_run))
     if model.unpriced and min(run.micros, day.micros) < UNBOUNDED:
         raise Misconfigured(
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "

@@ -57,7 +57,7 @@ VARIABLES: tuple[Variable, ...] = (
     ),
     Variable("ECOS_LLM_KEY_VARIABLE", "", "name of another variable that holds the key"),
     Variable(
-        "ECOS_LLM_TIMEOUT", "60", "seconds for one call to the model; twice that if it reasons"
+        "ECOS_LLM_TIMEOUT", "60", "seconds that the model may be silent; twice that if it reasons"
     ),
     Variable(
         "ECOS_LLM_CONTEXT", "128000", "tokens that the model takes, prompt and answer together"
@@ -68,7 +68,7 @@ VARIABLES: tuple[Variable, ...] = (
     Variable("ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"),
     Variable(
         "ECOS_LLM_RUN_BUDGET",
-        "calls=24 tokens=200000 seconds=300",
+        "calls=48 tokens=1000000 seconds=1800",
         "limit for one run; dollars=0.50 limits the cost, too",
     ),
     Variable(
@@ -81,7 +81,7 @@ VARIABLES: tuple[Variable, ...] = (
     Variable(
         "ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"
     ),
-    Variable("ECOS_CREW_DEADLINE", "180", "seconds after which a crew is stopped"),
+    Variable("ECOS_CREW_DEADLINE", "1800", "seconds after which a crew is stopped"),
     Variable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
     Variable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
     Variable("ECOS_URL", "", "address of the bot for other machines"),

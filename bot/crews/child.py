@@ -13,7 +13,7 @@ from typing import Protocol
 from bot.crews.course import due, unfinished
 from bot.crews.llm.errors import TooLong, fault_of
 from bot.crews.llm.providers import route
-from bot.crews.model_client import ModelClient, one_line
+from bot.crews.model_client import ModelClient, Streaming, one_line
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
 from bot.crews.run_budget import Exhausted, RunBudget
@@ -73,6 +73,8 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
     budget = RunBudget(job.allowance, model.price)
     client = ModelClient(model, budget, lambda: time.monotonic_ns() // 1_000_000, time.sleep)
     client.book = partial(_book, channel)
+    if not route(model).compatible:
+        client.streaming = Streaming.OFF
     done = list(job.done)
 
     def stepped(step: Step) -> None:

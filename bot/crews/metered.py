@@ -1,6 +1,8 @@
 """The model of an agent: every question goes through ``ModelClient``, for budget, retries and recording."""
 
 import json
+from collections.abc import Callable
+from contextlib import ExitStack
 from functools import partial
 from typing import Any
 
@@ -11,7 +13,8 @@ from pydantic import PrivateAttr, TypeAdapter
 
 from bot.crews.llm.errors import CallFailed
 from bot.crews.llm.providers import route
-from bot.crews.model_client import Message, ModelClient, Question, Request
+from bot.crews.llm.streaming import StreamingClient
+from bot.crews.model_client import Message, ModelClient, Question, Request, Streaming
 from bot.crews.settings import Model
 from bot.crews.tape import Answered
 from bot.system.network.libraries import configure_libraries
@@ -48,7 +51,9 @@ class Metered(BaseLLM):  # type: ignore[misc]
             tools or (),
             _schema(answer) if answer and not has_tools else None,
         )
-        answered = self._client.answer(question, partial(_ask, self._client.model))
+        answered = self._client.answer(
+            question, partial(_ask, self._client.model, self._client.clock)
+        )
         calls = [
             {"id": call, "type": "function", "function": {"name": name, "arguments": arguments}}
             for call, name, arguments in answered.calls
@@ -75,10 +80,16 @@ def _schema(answer: type) -> dict[str, Any]:
     return {"name": answer.__name__, "strict": True, "schema": schema}
 
 
-def _ask(model: Model, request: Request) -> Answered:
+def _ask(model: Model, clock: Callable[[], int], request: Request) -> Answered:
     configure_libraries(route(model).address)
     provider, question = _provider(model, request), request.question
-    reply = provider.call([dict(one) for one in question.messages], list(question.tools) or None)
+    with ExitStack() as stack:
+        if request.streaming is not Streaming.OFF:
+            client = stack.enter_context(StreamingClient(request, clock))
+            # CrewAI's public way to change requests, an interceptor, would pass by the proxies.
+            provider._client = provider._get_sync_client().with_options(http_client=client)  # noqa: SLF001
+        messages = [dict(message) for message in question.messages]
+        reply = provider.call(messages, list(question.tools) or None)
     usage = provider.get_token_usage_summary()
     tokens = usage.prompt_tokens, usage.completion_tokens
     if not isinstance(reply, list):

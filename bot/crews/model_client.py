@@ -8,6 +8,7 @@ import json
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from enum import Enum, auto
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +27,8 @@ BYTES_A_TOKEN = 3
 """Tokenizers make one token of 3 to 5 bytes of English, code or JSON; a lower number reserves more tokens."""
 PAUSE = 0.5
 """Seconds before the second attempt, unless the server asks for more; doubled before each further one."""
+BOOKED_FOR = 30_000
+"""Milliseconds after which the time of a call that is still being answered is booked again."""
 
 _REASONING = re.compile(
     r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE
@@ -50,19 +53,32 @@ class Question:
         return json.dumps([*said, *self.tools])
 
 
+class Streaming(Enum):
+    """How an answer is asked for. Some servers stream, but refuse the option that asks for the usage."""
+
+    WITH_USAGE = auto()
+    WITHOUT_USAGE = auto()
+    OFF = auto()
+
+
 @dataclass(frozen=True, slots=True)
 class Request:
-    """One call. ``timeout``: milliseconds. ``strict_parameters``: the server refuses ``max_tokens``."""
+    """One call. ``timeout``: milliseconds of silence. ``strict_parameters``: the server refuses ``max_tokens``.
+
+    ``go_on``: to be called while the answer arrives; false once the budget has no more time for it.
+    """
 
     question: Question
     answer_tokens: int
     timeout: int
     temperature: int | None
     strict_parameters: bool
+    streaming: Streaming
+    go_on: Callable[[], bool] = lambda: True
 
 
 Ask = Callable[[Request], Answered]
-"""Both counts of tokens are 0 if the provider does not say them."""
+"""A count of tokens is 0 if the provider does not say it."""
 
 
 class Unanswered(Exception):
@@ -89,12 +105,13 @@ class ModelClient:
     clock: Callable[[], int]
     sleep: Callable[[float], None]
     book: Callable[[Spent], None] = lambda _: None
-    """Called before each call, with ``spent`` and the most that this call can cost."""
+    """Called before each call, with ``spent`` and the most that this call can cost; again while it lasts."""
     spent: Spent = Spent()
     """Since the last call of :meth:`step`."""
     failure: Exception | None = None
     """Why the last question had no answer; CrewAI's own errors are less clear."""
     takes_tools: bool = True
+    streaming: Streaming = Streaming.WITH_USAGE
     reasons: bool = field(init=False)
     """The model reasons before it answers: it is asked without a temperature, and may use more tokens and time."""
     context: int = field(init=False)
@@ -155,7 +172,8 @@ class ModelClient:
                 return late
             attempt += 1
             if attempt == self.model.attempts and errors.status_of(outcome) == 500:
-                self._takes_schema = False  # a gateway may hide why its model failed
+                # A gateway may hide why its model failed.
+                self._takes_schema, self.streaming = False, Streaming.OFF
         return TooLong(
             f"a prompt of about {tokens} tokens leaves no room for an answer in a context of {self.context}: "
             "give the model a larger context, and set ECOS_LLM_CONTEXT to it"
@@ -166,9 +184,10 @@ class ModelClient:
         return Request(
             question if self._takes_schema else replace(question, schema=None),
             longest,
-            self.budget.longest(self.model.longest_call(reasons=self.reasons)).millis,
+            self.budget.longest(self.model.longest_silence(reasons=self.reasons)).millis,
             None if self.reasons else 0,
             self._strict_parameters,
+            self.streaming,
         )
 
     def _makes_room(self, request: Request, answered: Answered, tokens: int) -> bool:
@@ -185,6 +204,9 @@ class ModelClient:
         if refusal is Refusal.LENGTH:
             asked, named = tokens + request.answer_tokens, errors.context_in(error)
             self.context = named if named and named < asked else asked // 2
+        elif _refuses_stream(request, error):
+            asks_usage = request.streaming is Streaming.WITH_USAGE
+            self.streaming = Streaming.WITHOUT_USAGE if asks_usage else Streaming.OFF
         elif refusal is Refusal.PARAMETERS and not self._strict_parameters:
             self.reasons = self._strict_parameters = True
         elif refusal is Refusal.TOOLS and request.question.tools:
@@ -192,6 +214,8 @@ class ModelClient:
             return False
         elif request.question.schema and (refusal or errors.status_of(error) in (400, 422)):
             self._takes_schema = False
+        elif request.streaming is not Streaming.OFF and errors.status_of(error) in (400, 422, 501):
+            self.streaming = Streaming.OFF
         else:
             return False
         return True
@@ -217,6 +241,7 @@ class ModelClient:
             return error
         self.book(self.spent + reserved + Spent(millis=request.timeout))
         start = self.clock()
+        request = replace(request, go_on=self._watch_time(reserved, request.timeout, start))
         try:
             answered = self._asked(request, prompt, ask, start)
         except Exception as error:  # noqa: BLE001 providers raise errors of any type
@@ -227,6 +252,20 @@ class ModelClient:
         used = self.budget.used(answered.prompt_tokens, answered.answer_tokens, answered.millis)
         self.spent += self.budget.settle(reserved, used)
         return answered
+
+    def _watch_time(self, reserved: Spent, timeout: int, start: int) -> Callable[[], bool]:
+        """Return the ``go_on`` of a call that began at ``start``. It keeps the booked time ahead of the call."""
+        booked_at = start
+
+        def go_on() -> bool:
+            nonlocal booked_at
+            now = self.clock()
+            if now - booked_at >= BOOKED_FOR:
+                booked_at = now
+                self.book(self.spent + reserved + self.budget.longest(now - start + timeout))
+            return now - start < self.budget.left.millis
+
+        return go_on
 
     def _asked(self, request: Request, prompt: str, ask: Ask, start: int) -> Answered:
         if self._replay:
@@ -245,17 +284,18 @@ class ModelClient:
             reply = ask(request)
         except Exception as error:
             refusal = errors.refusal_in(error)
-            if refusal is Refusal.LENGTH or (refusal is Refusal.TOOLS and request.question.tools):
+            refuses_tools = refusal is Refusal.TOOLS and not _refuses_stream(request, error)
+            if refusal is Refusal.LENGTH or (refuses_tools and request.question.tools):
                 return Answered(one_line(error, self.model), refused=refusal)
             raise
         calls = [(clean(call), clean(name), clean(given)) for call, name, given in reply.calls]
-        tokens = reply.prompt_tokens, reply.answer_tokens
-        if not any(tokens):
-            tokens = (
-                _tokens(prompt),
-                min(_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1),
-            )
+        estimate = min(_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1)
+        tokens = reply.prompt_tokens or _tokens(prompt), reply.answer_tokens or estimate
         return Answered(clean(reply.text), *tokens, calls=calls)
+
+
+def _refuses_stream(request: Request, error: Exception) -> bool:
+    return request.streaming is not Streaming.OFF and errors.blames_stream(error)
 
 
 def _incomplete(answered: Answered, request: Request) -> CallFailed | None:

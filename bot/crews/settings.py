@@ -13,9 +13,13 @@ EXTRACTIVE = "extractive"
 """Means no model: no crew runs, and words are compared."""
 UNBOUNDED = 2**53 - 1
 """Means that an allowance has no limit."""
-RUN = Spent(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
+RUN = Spent(calls=48, tokens=1_000_000, millis=1_800_000, micros=UNBOUNDED)
 DAY = Spent(calls=480, tokens=4_000_000, millis=7_200_000, micros=UNBOUNDED)
-"""Default limits for the use of a model: in one run, and in all runs of a day."""
+"""Default limits for the use of a model: in one run, and in all runs of a day.
+
+A run has room for a planner that calls twenty tools one by one, each time sending all that it has read, and then
+writes four whole answers at 20 tokens a second.
+"""
 HIDDEN = "(removed)"
 """Replaces a secret in a text."""
 _NO_SECRET = re.compile(r"[a-zA-Z]{0,11}|[0-9]{0,11}|.{0,3}")
@@ -41,10 +45,10 @@ class Model:
     """``name``: ``extractive``, or ``provider/name`` as in CrewAI. ``price`` is None if the cost is not known.
 
     ``base_url`` may contain a user name and a password, which are then sent instead of the key; ``address`` is without
-    them. ``timeout``: of one call. ``context``: the most tokens of prompt and answer together. ``answer_tokens``: the
-    maximum length of an answer. ``attempts``: how often a call is tried if it fails for a temporary reason.
-    ``record``: the folder in which every answer is stored; ``replay``: the folder from which all answers are taken. The
-    files in both contain people's texts.
+    them. ``timeout``: the longest silence in a call. ``context``: the most tokens of prompt and answer together.
+    ``answer_tokens``: the maximum length of an answer. ``attempts``: how often a call is tried if it fails for a
+    temporary reason. ``record``: the folder in which every answer is stored; ``replay``: the folder from which all
+    answers are taken. The files in both contain people's texts.
     """
 
     name: str = EXTRACTIVE
@@ -62,8 +66,8 @@ class Model:
         """In tokens. A model that reasons first spends most of them on that."""
         return 4 * self.answer_tokens if reasons else self.answer_tokens
 
-    def longest_call(self, *, reasons: bool) -> int:
-        """Of one call, in milliseconds."""
+    def longest_silence(self, *, reasons: bool) -> int:
+        """In milliseconds. Some servers send nothing while their model reasons."""
         return 2 * self.timeout if reasons else self.timeout
 
     @property
@@ -105,7 +109,7 @@ class CrewSettings:
     model: Model = Model()
     run: Spent = RUN
     day: Spent = DAY
-    deadline: Duration = Duration(180_000)
+    deadline: Duration = Duration(1_800_000)
     start: Duration = Duration(1_800_000)
     at_once: int = 2
     idle: Duration = Duration(600_000)

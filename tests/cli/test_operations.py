@@ -49,5 +49,5 @@ async def test_a_draft_that_is_late_is_not_blamed_on_missing_workers(
     """No job waits, and no report comes."""
     monkeypatch.setattr(drafting, "TIMEOUT", drafting.POLL)
     async with sandbox(tmp_path) as life, lived_in(life):
-        with pytest.raises(Outage, match="is not written after"):
+        with pytest.raises(Outage, match="has made no progress"):
             await asyncio.to_thread(drafting._awaited, life.environment, "0", needs_worker=True)

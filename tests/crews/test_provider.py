@@ -147,21 +147,45 @@ def test_a_model_that_refuses_parameters_is_asked_without_them(
 
     assert finished.engine is Engine.CREW
     assert len(provider.asked) == 3, "the second agent knows what the first one learned"
-    assert [sorted(one.keys() - {"model", "response_format"}) for one in provider.settings] == [
+    always = {"model", "response_format", "stream", "stream_options"}
+    assert [sorted(one.keys() - always) for one in provider.settings] == [
         ["max_tokens", "temperature"],
         ["max_completion_tokens"],
         ["max_completion_tokens"],
     ]
 
 
-def test_another_400_is_asked_once_more_without_the_schema(
+def test_another_400_is_asked_again_without_the_schema_and_then_without_the_stream(
     asking: Home, provider: Provider
 ) -> None:
     words = "max_tokens is too large: this model supports at most 2048"
     provider.behaviour = lambda _: Reply(400, json.dumps({"error": {"message": words}}).encode())
 
     assert words in str(asking.run(job()).trouble)
-    assert ["response_format" in one for one in provider.settings] == [True, False]
+    assert ["response_format" in one for one in provider.settings] == [True, False, False]
+    assert ["stream" in one for one in provider.settings] == [True, True, False]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("refused", ["stream_options", "stream"])
+def test_a_server_that_refuses_to_stream_or_to_count_is_charged(
+    asking: Home, provider: Provider, refused: str
+) -> None:
+    def stream_without_usage(messages: Messages) -> Reply:
+        reply = refusing(provider, refused)(messages)
+        if reply.status != 200 or "stream" not in provider.settings[-1]:
+            return reply
+        chunk = {"choices": [{"delta": json.loads(reply.body)["choices"][0]["message"]}]}
+        events = f"data: {json.dumps(chunk)}\n\ndata: [DONE]\n\n"
+        return Reply(body=events.encode(), type="text/event-stream")
+
+    provider.behaviour = stream_without_usage
+
+    finished = asking.run(job())
+
+    assert (finished.engine, finished.pairs) == (Engine.CREW, ((T2, W2),))
+    assert asking.steps[-1].spent.calls == 1
+    assert 300 < asking.steps[-1].spent.tokens < 4_000
 
 
 def test_a_wrong_answer_is_handed_back_with_the_reason_and_all_it_needs(

@@ -14,6 +14,7 @@ from bot.cli.client.remote import as_operator, with_long_deadline
 from bot.cli.operations import exit_code
 from bot.cli.output.formatting import bare, show, unmarked, wants_json
 from bot.cli.output.markdown import show_markdown
+from bot.cli.plans.draft_progress import DraftProgress
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.parser import parse_line
@@ -42,7 +43,7 @@ from bot.text.section import section_in, without_sections
 from bot.vocabulary import Language
 
 TIMEOUT, POLL, UNTAKEN = 600, 0.25, 2
-"""Seconds: for a draft, between two looks, and until a job that no worker takes ends the waiting."""
+"""Seconds: without progress of a draft, between two looks, and until a job that no worker takes ends the waiting."""
 
 
 class Reply(Outcome, total=False):
@@ -154,7 +155,8 @@ def _awaited(
     None if jobs for crews wait and none runs: a script may start its worker only after this command.
     """
     own, idle = with_long_deadline({**environment, "ECOS_TOKEN": ""}), 0.0
-    for _ in range(round(TIMEOUT / POLL)):
+    progress = DraftProgress(environment, draft)
+    while progress.still_for < TIMEOUT:
         if report := _decision(environment, f"crew:{draft}:report"):
             return report
         ready(environment)  # raises if the bot has ended
@@ -165,8 +167,9 @@ def _awaited(
         if needs_worker and idle > UNTAKEN:
             return None
         time.sleep(POLL)
+        progress.show_after(POLL)
     raise Outage(
-        f"draft {draft} is not written after {TIMEOUT // 60} minutes: `ecos why {draft}` and `ecos jobs` tell more"
+        f"draft {draft} has made no progress for {TIMEOUT // 60} minutes: `ecos why {draft}` and `ecos jobs` tell more"
     )
 
 

@@ -54,13 +54,21 @@ def status_of(error: BaseException) -> int | None:
 
 def refusal_in(error: BaseException) -> Refusal | None:
     """llama.cpp and some gateways refuse with status 500, and OpenRouter with 404."""
-    status = status_of(error)
-    if status == 413:
+    if status_of(error) == 413:
         return Refusal.LENGTH
-    if status not in (400, 404, 422, 500, 501):
-        return None
-    text, flags = " ".join(map(str, _causes(error)))[:4_000], re.IGNORECASE | re.DOTALL
-    return next((kind for kind, words in _WORDS.items() if re.search(words, text, flags)), None)
+    return next((kind for kind, words in _WORDS.items() if _refuses_with(words, error)), None)
+
+
+def blames_stream(error: BaseException) -> bool:
+    """Whether a refusal names streaming or its options, perhaps beside something else, such as tools."""
+    return _refuses_with(r"\bstream|include_usage", error)
+
+
+def _refuses_with(words: str, error: BaseException) -> bool:
+    if status_of(error) not in (400, 404, 422, 500, 501):
+        return False
+    text = " ".join(map(str, _causes(error)))[:4_000]
+    return bool(re.search(words, text, re.IGNORECASE | re.DOTALL))
 
 
 def context_in(error: BaseException) -> int | None:

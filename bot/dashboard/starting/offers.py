@@ -1,9 +1,12 @@
 """Which of the buttons Track, Split and Run an issue or a plan offers, for ``issue/starting.html``."""
 
+from dataclasses import asdict
+
 from bot.api.caller import Caller, caller_of
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.signals import drafts
 from bot.features.claims.runs.service.requesting import list_issues_to_run
+from bot.features.drafts.progress import find_progress
 from bot.features.drafts.table import OPEN, open_at
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
@@ -39,16 +42,18 @@ def _build_access(parts: Parts) -> Access:
 
 
 async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> Data:
-    """``splitting``: a proposal is being written. ``proposal``: the page of one that waits."""
+    """``splitting``: a proposal is being written, with ``progress``. ``proposal``: the page of one that waits."""
     state = viewer.audience.state
     may_act = is_workable(item, state) and await viewer.may(Permission.TRIAGE, item.repo)
     splits = [*open_at(item, state, Purpose.SPLIT)]
     shown = [row["draft"] for row in drafts(item, viewer) if row["draft"] in splits]
-    is_splitting = any(OPEN.of(state)[name].body is None for name in splits)
+    unwritten = [OPEN.of(state)[name] for name in splits if OPEN.of(state)[name].body is None]
+    is_splitting = bool(unwritten)
     return {
         "track": may_act and item not in viewer.audience.work.masters,
         "split": may_act and not (shown or is_splitting),
         "run": has_work_to_run and await may_run(viewer, item.repo),
         "splitting": is_splitting,
+        "progress": asdict(find_progress(unwritten[0])) if unwritten else None,
         "proposal": f"/drafts/{shown[0]}" if shown else None,
     }

@@ -14,6 +14,7 @@ from bot.features.drafts.messages import (
     NoFindings,
     SectionRemoved,
 )
+from bot.features.drafts.progress import Stage, find_progress
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.research import bibliography
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, is_theirs
@@ -111,7 +112,20 @@ def _by_time(audience: Audience) -> list[tuple[DraftId, Draft]]:
 
 def _progress(draft: Draft, audience: Audience) -> Markdown:
     say = TEXTS[audience.language]
-    return say.being_written(steps=len(draft.steps)) if draft.body is None else say.awaiting()
+    if draft.body is not None:
+        return say.awaiting()
+    activity = describe_activity(draft, audience.language)
+    return say.being_written(steps=len(draft.steps), activity=activity)
+
+
+def describe_activity(draft: Draft, language: Language) -> Markdown:
+    """Say what the crew of ``draft`` is doing; nothing before it has asked a model."""
+    progress = find_progress(draft)
+    if progress.stage is Stage.STARTING:
+        return Markdown("")
+    return TEXTS[language].activity(
+        stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals
+    )
 
 
 def _kept_no_more(ended: AutoUpdateEnded, audience: Audience) -> str:

@@ -7,9 +7,9 @@ import httpx
 import pytest
 
 from bot.crews.llm.errors import TooLong
-from bot.crews.model_client import ModelClient, Question, Request, Unanswered
+from bot.crews.model_client import ModelClient, Question, Request, Streaming, Unanswered
 from bot.crews.run_budget import RunBudget
-from bot.crews.settings import Model
+from bot.crews.settings import RUN, CrewSettings, Model
 from bot.crews.tape import Answered
 from bot.record.draft import Spent
 from tests.crews.roadmap import AMPLE
@@ -161,3 +161,52 @@ def test_refusals_that_change_the_prompt_are_replayed(tmp_path: Path) -> None:
 
         assert not server.client.takes_tools
         assert "in a context of 1024" in server.answer()
+
+
+@pytest.mark.parametrize(
+    ("refusals", "streaming"),
+    [
+        (["Unrecognized request argument: stream_options"], Streaming.WITHOUT_USAGE),
+        (["Streaming is not supported with tools"] * 2, Streaming.OFF),
+        (["Bad request"], Streaming.OFF),
+    ],
+)
+def test_a_refused_stream_is_not_asked_for_again(refusals, streaming):
+    server = Server([*(HttpError(400, words) for words in refusals), DONE, DONE])
+    question = Question(QUESTION.messages, tools=[{"name": "search"}])
+
+    assert [server.answer(question), server.answer(question)] == ["done", "done"]
+    assert [request.streaming for request in server.requests[-2:]] == [streaming] * 2
+    assert server.client.takes_tools
+
+
+def test_a_long_answer_is_booked_while_it_arrives_and_ends_with_the_budget():
+    server, booked = Server([], allowance=replace(AMPLE, millis=100_000)), []
+    server.client.book = booked.append
+
+    def write_forever(request):
+        while request.go_on():
+            server.slept.append(10)
+        raise TimeoutError
+
+    with pytest.raises(Unanswered):
+        server.client.answer(QUESTION, write_forever)
+
+    assert [spent.millis for spent in booked] == [60_000, 90_000, 100_000, 100_000]
+
+
+def test_the_default_limits_cover_twenty_tools_and_four_proposals_at_20_tokens_a_second():
+    server = Server([], allowance=RUN)
+    answers = [60] * 20 + [3_999, 500, 3_999, 3_999, 3_999]
+
+    for number, tokens in enumerate(answers):
+        prompt_tokens = 4_000 + 2_000 * min(number, 20)
+
+        def write(request, answered=Answered("done", prompt_tokens, tokens)):
+            server.slept.append(15 + answered.answer_tokens / 20)
+            return answered
+
+        server.client.answer(Question([{"role": "user", "content": "abc" * prompt_tokens}]), write)
+
+    assert server.client.spent.calls == len(answers)
+    assert server.client.spent.millis < CrewSettings(Path()).deadline

@@ -72,6 +72,6 @@ def test_limits_that_are_not_set_grow_with_the_timeout() -> None:
         8192,
         500,
     )
-    assert (slow.deadline, slow.run.millis) == (1_800_000, 3_000_000)
+    assert (slow.deadline, slow.run.millis) == (3_000_000, 3_000_000)
     assert (bounded.deadline, bounded.run.millis) == (180_000, 300_000)
     assert settings(ECOS_LLM_TIMEOUT="5").deadline == settings().deadline

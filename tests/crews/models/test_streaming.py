@@ -1,0 +1,100 @@
+"""How the events of different servers become one answer, and when waiting for them ends."""
+
+import json
+
+import httpx
+import pytest
+
+from bot.crews.llm.streaming import StreamingClient
+from bot.crews.model_client import Question, Request, Streaming
+
+USAGE = {"prompt_tokens": 7, "completion_tokens": 3, "total_tokens": 10}
+DONE = b"data: [DONE]\n\n"
+
+
+def event(finish_reason=None, usage=None, **delta):
+    chunk = {"choices": [{"delta": delta, "finish_reason": finish_reason}], "usage": usage}
+    return f"data: {json.dumps(chunk, ensure_ascii=False)}\r\n\r\n".encode()
+
+
+def receive(pieces, go_on=lambda: True):
+    """Each piece arrives ten seconds after the last. The model may be silent for a minute."""
+    now = 0
+
+    def send_slowly():
+        nonlocal now
+        for piece in pieces:
+            now += 10_000
+            yield piece
+
+    def respond(request):
+        assert json.loads(request.content)["stream"] is True
+        return httpx.Response(200, content=send_slowly())
+
+    call = Request(Question([]), 100, 60_000, 0, False, Streaming.WITH_USAGE, go_on)
+    with StreamingClient(call, lambda: now, transport=httpx.MockTransport(respond)) as client:
+        return client.post("http://127.0.0.1/v1/chat/completions", json={}).json()
+
+
+def test_an_answer_may_take_longer_than_the_timeout():
+    thoughts = [event(reasoning_content="Hm. ")] * 10
+    stream = event(content="é\u2028", usage=USAGE) * 20 + DONE
+    pieces = [stream[start : start + 51] for start in range(0, len(stream), 51)]
+
+    answer = receive([*thoughts, *pieces])
+
+    assert answer["choices"][0]["message"]["content"] == "é\u2028" * 20
+    assert answer["usage"] == USAGE
+
+
+@pytest.mark.parametrize("noise", [b": still there\n\n", event(content="")])
+def test_a_busy_connection_does_not_hide_a_silent_model(noise):
+    with pytest.raises(httpx.ReadTimeout, match="silent"):
+        receive([event(content="A"), *[noise] * 7, event("stop")])
+
+
+def test_an_answer_ends_with_the_budget_of_seconds():
+    with pytest.raises(httpx.ReadTimeout, match="budget"):
+        receive([event(content="A"), event("stop")], go_on=lambda: False)
+
+
+def test_half_an_answer_is_no_answer():
+    with pytest.raises(httpx.RemoteProtocolError):
+        receive([event(content="A")])
+
+
+def test_an_error_in_the_stream_is_passed_on():
+    error = {"error": {"code": 502, "message": "gone"}}
+
+    assert receive([event(content="A"), f"data: {json.dumps(error)}\n\n".encode()]) == error
+
+
+def test_a_server_may_ignore_the_stream():
+    whole = {"choices": [{"message": {"content": "data: A"}}], "usage": USAGE}
+
+    assert receive([b"\n"] * 9 + [json.dumps(whole, indent=1).encode()]) == whole
+
+
+@pytest.mark.parametrize(("finish_reason", "tokens"), [("stop", 30), ("length", 100)])
+def test_without_usage_words_and_thoughts_are_charged(finish_reason, tokens):
+    answer = receive([event(reasoning="x" * 60), event(finish_reason, content="y" * 30)])
+
+    assert answer["usage"]["completion_tokens"] == tokens
+
+
+@pytest.mark.parametrize("indexes", [(0, 1), (0, 0), (None, None)])
+def test_calls_of_tools_are_put_together(indexes):
+    first, second = indexes
+    pieces = [
+        {"index": first, "id": "a", "function": {"name": "search", "arguments": '{"words":'}},
+        {"index": first, "function": {"arguments": '"cart"}'}},
+        {"index": second, "id": "b", "function": {"name": "repositories"}},
+    ]
+
+    answer = receive([*(event(tool_calls=[piece]) for piece in pieces), DONE])
+
+    calls = answer["choices"][0]["message"]["tool_calls"]
+    assert [(call["id"], *call["function"].values()) for call in calls] == [
+        ("a", "search", '{"words":"cart"}'),
+        ("b", "repositories", "{}"),
+    ]

@@ -1,0 +1,56 @@
+"""While a slow model works on a split, comments, the dashboard and the terminal say how far it is."""
+
+import asyncio
+from contextlib import nullcontext
+
+import pytest
+
+from bot.cli.plans import draft_progress
+from bot.crews.port import Finished, Step
+from bot.features.drafts.table import OPEN
+from bot.features.drafts.texts import describe_activity
+from bot.record.draft import Engine, Spent
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import AgentHarness
+from tests.replica.virtual import Life
+
+PLANNING = "The planner is reading and writing (call 3 to the model)."
+REVIEWING = "Proposal 1 is being reviewed and improved (call 4 to the model)."
+
+
+async def run_slowly(_, job, stepped):
+    await job.book(Spent(calls=3))
+    await asyncio.sleep(600)
+    stepped(Step("planner", "{}", Spent(calls=3)))
+    await job.book(Spent(calls=1))
+    await asyncio.sleep(600)
+    return Finished((), Engine.TEMPLATE)
+
+
+@pytest.mark.long
+def test_each_place_shows_the_stage_and_the_call(monkeypatch, capsys):
+    harness = AgentHarness()
+    plan = harness.open("anna", "WAZAA", "The shop", "- [ ] Add a cart")
+    harness.settle()
+    monkeypatch.setattr(Life, "run", run_slowly)
+    monkeypatch.setattr(draft_progress, "opened", lambda _: nullcontext(harness))
+    harness.say("anna", plan, "/ecos split")
+    harness.wait(60_000)
+    (name,) = OPEN.of(harness.state)
+    terminal = draft_progress.DraftProgress({}, name)
+
+    for expected in (PLANNING, REVIEWING):
+        harness.say("anna", plan, "/ecos drafts")
+        harness.wait(60_000)
+        terminal.show_after(5)
+        terminal.show_after(5)
+
+        assert any(expected in comment for comment in harness.said(plan))
+        assert expected in Visitor(harness, "anna").html(
+            f"/issues/gerivdb/{plan.replace('#', '/')}"
+        )
+        assert capsys.readouterr().err.count(expected) == 1
+        assert terminal.still_for == 5
+        assert "au modèle" in describe_activity(OPEN.of(harness.state)[name], Language.FRENCH)
+        harness.wait(500_000)
