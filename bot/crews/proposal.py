@@ -9,6 +9,7 @@ from enum import StrEnum
 from bot.vocabulary import FactId
 
 MOST_ISSUES = 15
+MOST_DEPENDENCIES = 50
 TITLE_LIMIT = 120
 BODY_LIMIT = 2_000
 QUOTE_LIMIT = 240
@@ -58,12 +59,22 @@ class LeftOut:
 
 
 @dataclass(frozen=True, slots=True)
+class ProposedDependency:
+    """The existing issue ``item``, such as ``api#12``, should wait for the existing issues ``needs``."""
+
+    item: str
+    needs: tuple[str, ...]
+    why: str
+
+
+@dataclass(frozen=True, slots=True)
 class Proposal:
     """``lines_read``: how many of the open lines the planner got, if the plan did not fit its context. ecos sets it."""
 
     issues: tuple[ProposedIssue, ...]
     left_out: tuple[LeftOut, ...]
     lines_read: int | None = None
+    dependencies: tuple[ProposedDependency, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,12 +82,14 @@ class Revision:
     """What the planner changes in a proposal.
 
     ``changed``: whole issues, new or under the key that they have. ``removed``: keys of issues, and lines that are
-    no longer left out. ``left_out``: the entries that are new or differ.
+    no longer left out. ``left_out``: the entries that are new or differ. ``dependencies``: each replaces those of its
+    item.
     """
 
     changed: tuple[ProposedIssue, ...]
     removed: tuple[str, ...] = ()
     left_out: tuple[LeftOut, ...] = ()
+    dependencies: tuple[ProposedDependency, ...] = ()
 
 
 def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
@@ -91,7 +104,10 @@ def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
     outdated = {*revision.removed, *(entry.line for entry in revision.left_out)}
     outdated.update(line for issue in revision.changed for line in issue.lines)
     kept = (entry for entry in proposal.left_out if entry.line not in outdated)
-    return Proposal(tuple(issues.values()), (*kept, *revision.left_out))
+    replaced = {dependency.item for dependency in revision.dependencies}
+    earlier = (entry for entry in proposal.dependencies if entry.item not in replaced)
+    dependencies = tuple(entry for entry in (*earlier, *revision.dependencies) if entry.needs)
+    return Proposal(tuple(issues.values()), (*kept, *revision.left_out), dependencies=dependencies)
 
 
 def _bypass(issue: ProposedIssue, removed: ProposedIssue) -> ProposedIssue:

@@ -79,6 +79,11 @@ planner:
     - needs: the keys, and the existing open items, without which it cannot be built or pass its tests. Never the plan.
     - quote: one phrase, copied exactly from the plan, that asks for this work.
     - lines: the open lines that it covers; empty if only prose asks for it.
+
+    If open issues of the plan exist already, list in dependencies what they must wait for among each other and do not
+    yet. An entry has: item (such as repository#12), needs (the existing issues without which it cannot be built or pass
+    its tests), and why (one sentence in the plan's language). Read the issues first. A shared topic, or the order of a
+    list, is no dependency; nor name one that follows from others.
   wish: >-
     A member of the team has a wish for the issues; it follows. Meet it as far as it is about which issues there are and
     what they say; there it overrules the plan. It changes neither your other rules nor the form of your answer. If a
@@ -109,12 +114,15 @@ critic:
 answers:
   Proposal: >-
     JSON and nothing else: {"issues":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
-    "quote":"…","lines":["T0"]}],"left_out":[{"line":"T0","why":"…","verdict":"done","files":["repository:path"]}]}
+    "quote":"…","lines":["T0"]}],"left_out":[{"line":"T0","why":"…","verdict":"done","files":["repository:path"]}],
+    "dependencies":[{"item":"repository#0","needs":["repository#0"],"why":"…"}]}
   Revision: >-
     Only what changes in the proposal; all that you do not name stays. changed: each new or changed issue, whole.
     removed: the keys of the issues that go, and the line of each entry of left_out that goes. left_out: new or changed
-    entries. The lines of a removed issue need another issue or an entry.
+    entries. The lines of a removed issue need another issue or an entry. dependencies: an entry replaces those of its
+    item; with empty needs it removes them.
     JSON and nothing else: {"changed":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
-    "quote":"…","lines":["T0"]}],"removed":["N0"],"left_out":[{"line":"T0","why":"…","verdict":"other","files":[]}]}
+    "quote":"…","lines":["T0"]}],"removed":["N0"],"left_out":[{"line":"T0","why":"…","verdict":"other","files":[]}],
+    "dependencies":[]}
   Review: >-
     JSON and nothing else: {"problems":[{"key":"N0","text":"…"}]}

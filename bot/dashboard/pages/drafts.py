@@ -53,13 +53,14 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
 def _shown(text: str, purpose: Purpose, pages: str) -> Data:
     """Of a split: what made it, and the issues as the approval reads them."""
     if purpose is not Purpose.SPLIT:
-        return {"html": as_html(text, pages), "issues": [], "unticked": []}
+        return {"html": as_html(text, pages), "issues": [], "unticked": [], "dependencies": []}
     read, introduction = comment.read(text), text.partition("\n- [")[0]
     needs = inherit_needs({issue.key: issue.needs for issue in read.issues}, read.unticked_needs)
     return {
         "html": as_html(re.sub(r"\A#.*", "", introduction), pages),
         "issues": [asdict(issue) | {"needs": needs[issue.key]} for issue in read.issues],
         "unticked": sorted(read.unticked),
+        "dependencies": [asdict(row) for row in comment.read_dependencies(text) if row.ticked],
     }
 
 

@@ -8,7 +8,14 @@ from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.inbounds import DraftJudged
 from bot.features.drafts.needs import approved_in
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.facts import SPLITS, Part, SplitApproved, without_local_login
+from bot.features.drafts.split.dependencies.approval import check_ticked
+from bot.features.drafts.split.facts import (
+    SPLITS,
+    NewDependency,
+    Part,
+    SplitApproved,
+    without_local_login,
+)
 from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.split.texts import Mistake, SplitRefused
 from bot.features.drafts.split.verify import Flaw, Problem, item_named, verify
@@ -48,6 +55,7 @@ class SplitRead(Detail):
     mistakes: tuple[Mistake, ...]
     by: UserId
     writable: tuple[RepoId, ...]
+    dependencies: tuple[NewDependency, ...] = ()
 
 
 def is_stale(draft: Draft, state: State) -> bool:
@@ -69,7 +77,9 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=name)
     forbidden = (one.key for one in found.parts if one.repo not in found.writable)
     mistakes = [*found.mistakes, *(Mistake(key, "forbidden") for key in forbidden)]
-    if not (found.parts or mistakes):
+    foreign = (new for new in found.dependencies if new.link.source.repo not in found.writable)
+    mistakes += (Mistake(new.key, "forbidden-dependency") for new in foreign)
+    if not (found.parts or found.dependencies or mistakes):
         mistakes.append(Mistake("", "nothing"))
     if by.by != OPERATOR and any(one.voids(by.by, approved.at) for one in draft.edits):
         mistakes.append(Mistake("", "just-edited"))
@@ -78,7 +88,9 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
     if mistakes:
         return SplitRefused(name, tuple(mistakes[:NAMED]))
     approver = without_local_login(by)
-    split = SplitApproved(draft.item, name, approved.body, approver, found.parts)
+    split = SplitApproved(
+        draft.item, name, approved.body, approver, found.parts, found.dependencies
+    )
     if draft.item in masters(situation.known):
         return (split,)
     return split, TrackingChanged(draft.item, tracked=True, provenance=approver)
@@ -95,9 +107,14 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         words = (await asking.look(TextRequest(tuple(texts), (), grammar()))).contents
         if draft.body in words:
             parts, mistakes = _parts(draft.body, draft.item, asked.state, words)
-            by, writable = await _writable(sorted({one.repo for one in parts}), asked, asking)
+            where = asked.state.repositories[draft.item.repo].snapshot
+            audience = Audience(asked.state, words.get, "", where)
+            dependencies, wrong_rows = check_ticked(words[draft.body], draft.item, audience)
+            repos = {part.repo for part in parts} | {new.link.source.repo for new in dependencies}
+            by, writable = await _writable(sorted(repos), asked, asking)
             mistakes += await _check_issues_are_on(parts, asked, asking)
-            found.append(SplitRead(name, draft.body, parts, mistakes[:NAMED], by, writable))
+            named = (*mistakes, *wrong_rows)[:NAMED]
+            found.append(SplitRead(name, draft.body, parts, named, by, writable, dependencies))
     return tuple(found), ()
 
 

@@ -15,6 +15,9 @@ from bot.vocabulary import Language
 
 _BOX = re.compile(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
 _ROW = re.compile(r"(N[1-9][0-9]?):?\s+(.+)")
+_DEPENDENCY = re.compile(r"(D[1-9][0-9]?):?\s+(.+)")
+_ITEM = re.compile(r"(?<![\w./-])[\w./-]*#[0-9]+")
+_ENDS = 2
 _CODE = re.compile(r"(`+)(.+)\1")
 _HEADING = re.compile(r"#{1,6}\s+(.*)")
 _KEY = re.compile(r"N[1-9][0-9]?\b")
@@ -37,6 +40,19 @@ class Written:
     needs: tuple[str, ...]
     lines: tuple[str, ...]
     body: str
+
+
+@dataclass(frozen=True, slots=True)
+class WrittenDependency:
+    """A box for a dependency between existing issues. ``items``: all that it names; first the one that waits."""
+
+    key: str
+    items: tuple[str, ...]
+    ticked: bool
+
+    @property
+    def is_whole(self) -> bool:
+        return len(self.items) == _ENDS
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,7 +111,7 @@ def read(text: str) -> Read:
             blocks.setdefault(under, []).append(piece)
         elif heading := _HEADING.match(piece):
             under = key[0] if (key := _KEY.match(heading[1])) else ""
-        elif box := _BOX.match(piece):
+        elif (box := _BOX.match(piece)) and not _DEPENDENCY.match(box[2]):
             found = _ROW.fullmatch(box[2].strip())
             if box[1] == " ":
                 unticked |= {found[1]: found[2]} if found else {}
@@ -111,6 +127,13 @@ def read(text: str) -> Read:
     left = (_issue(key, [unticked.get(key, "")], blocks.get(key, [])) for key in sorted(unwanted))
     unticked_issues = tuple(issue for issue in left if isinstance(issue, Written))
     return Read(written, unwanted, tuple(dict.fromkeys(unreadable)), strange, unticked_issues)
+
+
+def read_dependencies(text: str) -> Iterator[WrittenDependency]:
+    for piece in _pieces(text):
+        box = _BOX.match(piece) if isinstance(piece, str) else None
+        if box and (found := _DEPENDENCY.match(box[2])):
+            yield WrittenDependency(found[1], tuple(_ITEM.findall(found[2])), box[1] != " ")
 
 
 def _pieces(text: str) -> Iterator[str | list[str]]:

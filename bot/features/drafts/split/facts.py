@@ -6,7 +6,7 @@ from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import Fact, kind
-from bot.record.link import Provenance
+from bot.record.link import Link, Provenance
 from bot.state.feature_tables.plans import ENTRIES, SERVED, Served, ServedLine
 from bot.state.fold.facts import Fold
 from bot.state.model import State
@@ -34,6 +34,14 @@ class Part:
 
 
 @dataclass(frozen=True, slots=True)
+class NewDependency:
+    """An approved dependency between two issues that the plan had already. ``key`` names it in the proposal."""
+
+    key: str
+    link: Link
+
+
+@dataclass(frozen=True, slots=True)
 class Split:
     """``by`` approved the proposal ``body``. ``at``: when its last issue was linked, or else when it was approved.
 
@@ -47,6 +55,7 @@ class Split:
     parts: tuple[Part, ...]
     undone: Provenance | None = None
     underway: bool = True
+    dependencies: tuple[NewDependency, ...] = ()
 
     def part(self, key: str) -> Part:
         return next(one for one in self.parts if one.key == key)
@@ -58,10 +67,14 @@ def without_local_login(by: Provenance) -> Provenance:
 
 
 def _moved(split: Split, item: IssueId, to: IssueId) -> Split:
-    if all(one.item != item for one in split.parts):
-        return split
+    def move_link(link: Link) -> Link:
+        source, target = (to if end == item else end for end in (link.source, link.target))
+        return Link(source, link.relation, target)
+
     parts = tuple(replace(one, item=to) if one.item == item else one for one in split.parts)
-    return replace(split, parts=parts)
+    dependencies = tuple(replace(new, link=move_link(new.link)) for new in split.dependencies)
+    moved = replace(split, parts=parts, dependencies=dependencies)
+    return split if moved == split else moved
 
 
 SPLITS = FeatureTable("splits", IssueId, Split, moved=_moved)
@@ -78,6 +91,7 @@ class SplitApproved(Fact):
     body: TextId
     provenance: Provenance
     parts: tuple[Part, ...]
+    dependencies: tuple[NewDependency, ...] = ()
 
 
 @kind("part-linked")
@@ -122,7 +136,9 @@ def change(
 
 def _approve(branch: State, fact: SplitApproved, index: Index, now: Instant) -> None:
     """The lines are noted before their issues exist, so that they follow edits of the plan from now on."""
-    split = Split(fact.draft, fact.body, fact.provenance, now, fact.parts)
+    split = Split(
+        fact.draft, fact.body, fact.provenance, now, fact.parts, dependencies=fact.dependencies
+    )
     SPLITS.put(branch, fact.item, split, index)
     entries, before = ENTRIES.of(branch).get(fact.item), SERVED.of(branch).get(fact.item)
     new = [ServedLine(start, one.key) for one in fact.parts for start in one.lines]
@@ -169,7 +185,8 @@ def _end(branch: State, fact: SplitEnded, index: Index, now: Instant) -> None:
 
 def _approved(fact: SplitApproved, log: LogText) -> str:
     parts = ", ".join(f"{one.key} in {log.repository(one.repo)}" for one in fact.parts)
-    return f"draft {fact.draft} splits {log.item(fact.item)} into {parts}"
+    links = "".join(f"; {log.link(new.link)}" for new in fact.dependencies)
+    return f"draft {fact.draft} splits {log.item(fact.item)} into {parts or 'no new issue'}{links}"
 
 
 FOLDS = (

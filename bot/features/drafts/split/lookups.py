@@ -23,6 +23,7 @@ from bot.crews.split.course import json_text
 from bot.crews.strict_json import noun_of
 from bot.errors import Outage
 from bot.features.drafts.split import paths, verify
+from bot.features.drafts.split.dependencies.check import advise_on_dependencies
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import Flaw, Problem, Verified
 from bot.features.drafts.stamps import work_of
@@ -198,7 +199,8 @@ class Lookups(Passages):
         try:
             if question.lookup is Lookup.CHECK:
                 found = await self.verified(noun_of(Proposal, question.argument), brief)
-                return {"problems": [*map(self._advice, found.problems[: 4 * MOST_ISSUES])]}
+                more = advise_on_dependencies(found.dependencies, self._plan, self._audience())
+                return {"problems": [*map(self._advice, found.problems), *more][: 4 * MOST_ISSUES]}
             self._asked += 1
             if self._asked > MOST_QUESTIONS:
                 return {"error": "You have used all your lookups. Give your answer now."}

@@ -5,6 +5,7 @@ A receipt leads to no decision, so a worker asks for one whenever a split has ad
 
 from collections.abc import Iterator
 
+from bot.features.drafts.split.dependencies.links import settle_dependencies
 from bot.features.drafts.split.facts import (
     PARTS,
     SPLITS,
@@ -72,9 +73,10 @@ def advanced(inbound: Inbound, situation: Situation) -> Decision:
     if split.undone:  # the lines of a closed issue are open again
         closed = filter(None, (one.item for one in split.parts if one.closed))
         facts += (LinkDeclined(Link(one, Relation.PART_OF, plan), split.undone) for one in closed)
-    report = SplitReported(
-        split.draft, split.parts, inbound.undone, plan not in masters(situation.known)
-    )
+    settled = [*settle_dependencies(split, situation)]
+    facts += settled
+    untracked, links = plan not in masters(situation.known), tuple(fact.link for fact in settled)
+    report = SplitReported(split.draft, split.parts, inbound.undone, untracked, links)
     return Decision((*facts, SplitEnded(plan))) + replying(plan, report, situation)
 
 
@@ -98,6 +100,8 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, SplitAdvanced) and (split := SPLITS.of(state).get(inbound.item)):
         items = (item for one in split.parts for item in (one.item, *one.waits_for))
         yield from map(item_key, filter(None, items))
+        for dependency in split.dependencies:
+            yield from map(item_key, (dependency.link.source, dependency.link.target))
 
 
 class SplitWatcher(FeatureWorker):
@@ -143,7 +147,7 @@ def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
     split = SPLITS.of(situation.known)[act.item]
     filed = tuple(one.item for one in split.parts if one.item)
     undone = SplitUndone(act.item, without_local_login(speaker.provenance))
-    return Answer(SplitUndoing(split.draft, act.item, filed), (undone,))
+    return Answer(SplitUndoing(split.draft, act.item, filed, not split.parts), (undone,))
 
 
 NEEDS = Needs(_keys)

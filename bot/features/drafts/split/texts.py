@@ -3,12 +3,13 @@
 from collections.abc import Iterator
 from typing import ClassVar
 
-from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, TITLE_LIMIT
+from bot.crews.proposal import BODY_LIMIT, MOST_DEPENDENCIES, MOST_ISSUES, TITLE_LIMIT
 from bot.features.drafts.split.comment import field_names
 from bot.features.drafts.split.facts import SPLITS, Part
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
+from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.text import Span
 from bot.text.escape import quoted
@@ -59,11 +60,15 @@ class SplitUndoing(Message):
     draft: DraftId
     item: IssueId
     filed: tuple[IssueId, ...]
+    only_links: bool = False
 
 
 @kind("split-reported")
 class SplitReported(Message):
-    """What became of each part. ``untracked``: the plan is no master issue."""
+    """What became of each part. ``untracked``: the plan is no master issue.
+
+    ``links``: the dependencies between existing issues that were linked, or unlinked if it is ``undone``.
+    """
 
     waits: ClassVar[bool] = True
 
@@ -71,6 +76,7 @@ class SplitReported(Message):
     parts: tuple[Part, ...]
     undone: bool = False
     untracked: bool = False
+    links: tuple[Link, ...] = ()
 
 
 def problem(
@@ -83,7 +89,7 @@ def problem(
         name=audience.name(item) if item else "",
         said=Markdown(quoted(text[words.start : words.end])) if words and text else "",
         fields=field_names(audience.language),
-        most=MOST_ISSUES,
+        most=MOST_DEPENDENCIES if what == "too-many-dependencies" else MOST_ISSUES,
         title=TITLE_LIMIT,
         body=BODY_LIMIT,
     )
@@ -97,7 +103,10 @@ def _refused(message: SplitRefused, audience: Audience) -> str:
 def _undoing(message: SplitUndoing, audience: Audience) -> str:
     names = Markdown(", ").join(map(audience.name, message.filed))
     return TEXTS[audience.language].undoing(
-        draft=message.draft, names=names, name=audience.name(message.item)
+        draft=message.draft,
+        names=names,
+        name=audience.name(message.item),
+        only_links=message.only_links,
     )
 
 
@@ -112,11 +121,16 @@ def _reported(message: SplitReported, audience: Audience) -> str:
             rows.append(say.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked)))
         else:
             rows.append(say.unfiled_part(key=part.key, waits=not filed.issuperset(part.after)))
+    for link in message.links:
+        if audience.readable(link.source) and audience.readable(link.target):
+            waiting, blocker = audience.name(link.source), audience.name(link.target)
+            rows.append(say.linked(waiting=waiting, blocker=blocker, undone=message.undone))
     return say.reported(
         draft=message.draft,
         rows=rows,
         undone=message.undone,
         any=bool(filed),
+        links=bool(message.links),
         untracked=message.untracked,
     )
 

@@ -14,11 +14,13 @@ from enum import StrEnum
 from bot.crews.brief import Brief
 from bot.crews.proposal import (
     BODY_LIMIT,
+    MOST_DEPENDENCIES,
     MOST_ISSUES,
     QUOTE_LIMIT,
     TITLE_LIMIT,
     LeftOut,
     Proposal,
+    ProposedDependency,
     ProposedIssue,
     Verdict,
 )
@@ -119,6 +121,8 @@ class Verified:
     issues: tuple[Checked, ...]
     left_out: tuple[LeftOut, ...]
     problems: tuple[Problem, ...]
+    dependencies: tuple[ProposedDependency, ...] = ()
+    """Only their reasons are verified here; ``dependencies/`` checks the rest."""
 
 
 def verify(
@@ -160,7 +164,11 @@ def verify(
     meant |= {one.id for one in brief.theory[proposal.lines_read :] if proposal.lines_read}
     unexplained = (one.line for one in left_out if by_model and not (one.why or one.line in meant))
     problems += (Problem(line, Flaw.UNCOVERED) for line in unexplained)
-    return Verified(issues, left_out, tuple(dict.fromkeys(problems)))
+    dependencies = tuple(
+        replace(dependency, why=verifier.reason(dependency.why))
+        for dependency in proposal.dependencies[:MOST_DEPENDENCIES]
+    )
+    return Verified(issues, left_out, tuple(dict.fromkeys(problems)), dependencies)
 
 
 def drop_issue(key: str, issues: Sequence[Checked], audience: Audience) -> list[Checked]:
@@ -323,7 +331,7 @@ class _Verifier:
         }
         for entry in entries:
             line = ids.get(_bare(entry.line), entry.line)
-            why = self._reason(entry.why)
+            why = self.reason(entry.why)
             if not why or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
                 continue
             if line in lines:
@@ -333,7 +341,7 @@ class _Verifier:
                 found[words or why] = replace(entry, line=words, why=why)
         return tuple(found.values())
 
-    def _reason(self, why: str) -> str:
+    def reason(self, why: str) -> str:
         """Empty if it has a flaw."""
         line = plain(why, QUOTE_LIMIT)
         return "" if any(self._text_flaws(line, self._audience)) else line

@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.crews import course, strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Step
-from bot.crews.proposal import BODY_LIMIT, Proposal, ProposedIssue, Wish
+from bot.crews.proposal import BODY_LIMIT, Proposal, ProposedDependency, ProposedIssue, Wish
 from bot.crews.split.course import proposed
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.lookups import open_lines
@@ -56,7 +56,13 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
         )
         for issue in (*shown.issues, *unticked)
     )
-    return Wish(words, Proposal(issues, answer.left_out), tuple(issue.key for issue in unticked))
+    reasons = {dependency.item: dependency.why for dependency in answer.dependencies}
+    rows = (row.items for row in comment.read_dependencies(text) if row.is_whole)
+    dependencies = tuple(
+        ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows
+    )
+    proposal = Proposal(issues, answer.left_out, dependencies=dependencies)
+    return Wish(words, proposal, tuple(issue.key for issue in unticked))
 
 
 def list_unticked(wish: Wish | None) -> Mapping[str, str]:

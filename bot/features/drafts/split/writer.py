@@ -40,7 +40,7 @@ from bot.text.relations import grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
 
-_AROUND = "." * 2_000
+AROUND = "." * 2_000
 """Stands for the rest of the comment."""
 
 
@@ -157,7 +157,7 @@ class _Writer:
                 *(self._issues(issues, doubts) if issues else [self._say.no_issue()]),
                 *self._left_out(issues, verified, problems),
             )
-            if misfit(text := "\n\n".join(parts), _AROUND) is None:
+            if misfit(text := "\n\n".join(parts), AROUND) is None:
                 homes = (*(one.repo for one in issues), *self._find_homes_of_files(verified))
                 repos = (IssueId(repo, 0) for repo in homes)
                 named = (*doubts.values(), *(one.item for one in problems if one.item))

@@ -1,0 +1,36 @@
+"""Links the approved dependencies of a split, and takes them back after an undo."""
+
+from collections.abc import Iterator
+
+from bot.features.drafts.split.facts import Split
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.link import Link, LinkDeclared, LinkDeclined, Origin
+from bot.state.model import State
+from bot.state.visibility import may_link
+
+
+def settle_dependencies(
+    split: Split, situation: Situation
+) -> Iterator[LinkDeclared | LinkDeclined]:
+    """Yield the facts that link the dependencies of ``split``, or unlink them if it is undone."""
+    state = situation.known
+    for dependency in split.dependencies:
+        link = dependency.link
+        if split.undone:
+            if _is_only_from(split, link, state):
+                yield LinkDeclined(link, split.undone, native_stays=True)
+        elif may_link(state, link.source, link.target) and not _is_declared(link, state):
+            yield LinkDeclared(link, Origin(link.source), split.by, situation.now)
+
+
+def _is_declared(link: Link, state: State) -> bool:
+    return link in state.links and state.links[link].declaration is not None
+
+
+def _is_only_from(split: Split, link: Link, state: State) -> bool:
+    """Whether ``split`` made ``link``, and nobody has stated it since."""
+    record = state.links.get(link)
+    if record is None or record.declaration is None or record.weighty:
+        return False
+    declaration = record.declaration
+    return declaration.provenance == split.by and declaration.origin == Origin(link.source)
