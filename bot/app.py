@@ -163,6 +163,8 @@ def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None)
     if settings.pbft is not None:  # else a liar could park a cause by superseding its decision
         # and its replicas accept only what GitHub signed
         limits = replace(limits, superseded=sys.maxsize, polling=None)
+    elif settings.dashboard is not None:
+        limits = replace(limits, finds_plan_files=True)
     crews = settings.crews
     return limits if crews is None else replace(limits, run=crews.run, day=crews.day)
 

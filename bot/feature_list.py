@@ -23,6 +23,7 @@ from bot.features.labels.feature import LABELS
 from bot.features.links.feature import LINKS
 from bot.features.mute.feature import MUTE
 from bot.features.native.feature import NATIVE
+from bot.features.plan_finder.feature import PLAN_FINDER
 from bot.features.plans.feature import PLANS
 from bot.features.polling.feature import POLLING
 from bot.features.readers.feature import READERS
@@ -62,6 +63,7 @@ FEATURES: tuple[Feature, ...] = (
     FOLDING,
     POLLING,
     READERS,
+    PLAN_FINDER,
     STANDING_BACK,
 )
 

@@ -218,7 +218,10 @@ class MergeGroupChanged:
 
 @kind("pushed")
 class Pushed:
-    """``files``: changed files on the default branch that ecos reads. ``numbers``: those in another branch's name."""
+    """``files``: changed files on the default branch that ecos reads. ``numbers``: those in another branch's name.
+
+    With neither, a plan file on the default branch has changed.
+    """
 
     source: Source
     files: tuple[str, ...]

@@ -15,6 +15,7 @@ from bot.cli.scan.report import Data, Report
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.running import Reader, problem_of, scan_environment
 from bot.cli.scan.screen import (
+    GAPS,
     NEXT,
     NOT_SAVED,
     UNKNOWN,
@@ -158,6 +159,16 @@ def _notes(data: Data, session: Session) -> list[str]:
         notes.append(
             "Only these issues and their related items were read, so the data folder is partial."
         )
+    return notes + _describe_gaps(data["plan_file_gaps"])
+
+
+def _describe_gaps(gaps: list[Data]) -> list[str]:
+    """Say which repositories may have more plan files than are listed."""
+    notes = []
+    for reason, note in GAPS.items():
+        if names := [gap["repository"] for gap in gaps if gap["reason"] == reason]:
+            more = f" and {len(names) - 1} more" if names[1:] else ""
+            notes.append(renamed(note).format(names[0] + more))
     return notes
 
 

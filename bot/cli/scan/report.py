@@ -15,6 +15,7 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import signals
 from bot.features.awareness.signal import Signal
 from bot.features.claims.texts import why
+from bot.features.plan_finder.report import describe_file, list_files, list_gaps
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
@@ -68,6 +69,8 @@ class Report:
                 "parked": len(parked(state)),
             },
             "plans": self.plans(),
+            "plan_files": self._list_plan_files(),
+            "plan_file_gaps": list_gaps(state, repos),
             "attention": self._list_attention(served),
             "blocked": [*map(self._waiting, blocked[:LISTED])],
             "ready": [*map(self._ranked, ready[:LISTED])],
@@ -100,6 +103,13 @@ class Report:
         }
         activity = assess_activity(item, self._audience.work)
         return self._plan(item, activity) | {"work": work, "indirect": shown.indirect}
+
+    def _list_plan_files(self) -> list[Data]:
+        repositories, pages = self._state.repositories, self._audience.pages
+        return [
+            describe_file(repositories[repo].snapshot.name, path, pages)
+            for repo, path in list_files(self._state, self._repos)
+        ]
 
     def _list_attention(self, served: Audience | None) -> list[Data]:
         """List the lines of ``ecos brief`` about these repositories. A paused profile holds up all of them."""

@@ -1,5 +1,6 @@
 """The progress bar of a scan, and the screens of plans. What people wrote is never read as markup."""
 
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -11,11 +12,13 @@ from bot.cli.output.formatting import counted, one_line, show, visible
 from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console, print_table
 from bot.cli.scan.report import Data
-from bot.system.terminal import program_name
+from bot.features.plan_finder.facts import Gap
+from bot.system.terminal import command_line, program_name, quote
 from bot.work.activity import Liveness
 
 Row = tuple[str | Text, ...]
 PLANS, BLOCKED, READY = 12, 3, 5
+PLAN_FILES = 12
 BAR = 10
 FOLDED_NAMES = 3
 """So many of the dormant plans are named in their line, and of the empty ones."""
@@ -33,6 +36,10 @@ NEXT = (
     "Saved in {}. Next: `ecos ready`, `ecos brief`, `ecos status 'REPO#N'`, or scan with --web. "
     "`ecos up` starts the bot, whose dashboard offers your checklists as plans."
 )
+GAPS = {
+    Gap.REFUSED: "GitHub does not show the files of {}: to find plans there, the token needs read access to contents.",
+    Gap.TRUNCATED: "There are too many files to list all plans of {}. `ecos split OWNER/REPO:PATH` takes any file.",
+}
 NOT_SAVED = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `ready` and `brief` answer from there."
 
 
@@ -168,7 +175,10 @@ def _lines(data: Data, width: int | None) -> Iterator[Text]:
         (where, "bold"),
         f": {counts['items']:,} issues and pull requests, {counts['open']:,} open, {counted(counts['links'], 'link')}",
     )
-    yield from _plans(data["plans"], PLANS, width)
+    if data["plans"] or not data["plan_files"]:
+        yield from _plans(data["plans"], PLANS, width)
+    if data["plan_files"]:
+        yield from _list_plan_files(data["plan_files"])
     yield _heading("Needs a person", "" if data["attention"] else "nothing")
     for one in data["attention"]:
         yield Text(f"  {_safe(one['text'])}")
@@ -203,6 +213,30 @@ def _plans(
         yield Text(f"  … and {len(listed) - most} more: --web and --json have all", "dim")
     if not unfold and (folded := _fold_idle_plans(plans)):
         yield Text(f"  {folded}", "dim")
+
+
+def _list_plan_files(files: list[Data]) -> Iterator[Text]:
+    """Each line is the command that splits a file. It is never cut, so that it can be copied."""
+    hint = (
+        f"{len(files)} found. While `{program_name()} up` runs, these commands propose their issues"
+    )
+    yield _heading("Plans in files", hint)
+    for file in _select_files(files):
+        target = quote(f"{file['repository']}:{file['path']}")
+        yield Text(f"  {command_line(f'split {target}')}")
+    if more := len(files[PLAN_FILES:]):
+        yield Text(f"  … and {more} more: --web and --json have all", "dim")
+
+
+def _select_files(files: list[Data]) -> list[Data]:
+    """Return the first files of each repository, so that one with many does not hide the others."""
+    seen = Counter[str]()
+    turns = []
+    for place, file in enumerate(files):
+        seen[file["repository"]] += 1
+        turns.append((seen[file["repository"]], place))
+    places = [place for _, place in sorted(turns)[:PLAN_FILES]]
+    return [files[place] for place in sorted(places)]
 
 
 def _plan(plan: Data, width: int | None) -> Iterator[Text]:

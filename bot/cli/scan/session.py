@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import filterfalse
 
 from bot.cli.client.targets import Target
@@ -122,3 +123,4 @@ class Session:
             if target.number
         ]
         self.plans = await PlanReader(scanner).read(refs)
+        await scanner.run_all(*(partial(scanner.list_plan_files, repo) for repo in self.repos))

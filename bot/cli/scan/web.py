@@ -12,7 +12,17 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import show
 from bot.config.dashboard import PORT, DashboardSettings, Open
 from bot.dashboard.page import Parts
-from bot.dashboard.pages import agents, ecosystem, home, issues, masters, related, runs, search
+from bot.dashboard.pages import (
+    agents,
+    ecosystem,
+    home,
+    issues,
+    masters,
+    plan_files,
+    related,
+    runs,
+    search,
+)
 from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
@@ -54,6 +64,7 @@ async def serve(found: Opened, port: int, path: str) -> None:
         *ecosystem.PAGES,
         *issues.PAGES,
         *masters.PAGES,
+        *plan_files.PAGES,
         *search.PAGES,
         *related.PAGES,
         *(replace(one, menu=None) for one in (agents.PAGES[0], *runs.PAGES)),  # others link to them

@@ -13,7 +13,7 @@ from bot.dashboard.pages.agents import claim_row
 from bot.dashboard.pages.runs import paused, run_rows, running
 from bot.dashboard.plan import Plan
 from bot.dashboard.signals import draft_row, drafts, entry_row, signal_row
-from bot.dashboard.starting.first_steps import add_buttons, find_first_steps
+from bot.dashboard.starting.first_steps import add_buttons, find_first_steps, offer_files
 from bot.dashboard.translation import message
 from bot.features.awareness.needs import (
     Entry,
@@ -76,6 +76,7 @@ async def overview(viewer: Viewer, request: Request) -> Data:
     data = await parts.kept(Cache).get(("overview", request.twin), viewer, compute)
     return await with_actions(data, viewer, parts) | {
         "first_steps": await add_buttons(data["first_steps"], viewer),
+        "plan_files": await offer_files(viewer),
         "running": await running(viewer, parts),
         "paused": await paused(viewer, parts),
         "today": day(parts.now()),

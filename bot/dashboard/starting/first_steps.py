@@ -1,10 +1,12 @@
-"""What the first page offers to start: checklists that could be plans, and the next step of a new installation."""
+"""What the first page offers to start: checklists, plan files, and the next step of a new installation."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
 from bot.dashboard.page import Data, Viewer
 from bot.dashboard.starting.offers import offer_buttons
+from bot.dashboard.starting.plan_files import build_row, list_visible_files
+from bot.features.plan_finder.report import list_gaps
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.plans import ENTRIES
@@ -39,6 +41,16 @@ async def add_buttons(steps: Data, viewer: Viewer) -> Data:
         name: await _build_rows(steps[name], viewer) for name in ("checklists", "plans", "issues")
     }
     return steps | rows | {"importing": bool(viewer.audience.state.imports)}
+
+
+async def offer_files(viewer: Viewer) -> Data:
+    """Return the first few plan files as ``rows``, and the ``total`` of all."""
+    files = list_visible_files(viewer)
+    return {
+        "rows": [await build_row(viewer, repo, path) for repo, path in files[:OFFERED]],
+        "total": len(files),
+        "gaps": list_gaps(viewer.audience.state, viewer.sees),
+    }
 
 
 async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[Data]:

@@ -62,7 +62,8 @@ class Limits:
     how often a proposal is polled for reactions. ``redraft``: the delay between a change of its facts and a new draft
     of a section, so that a burst leads to one draft. ``expiry``: how long a proposal waits for an answer. ``run``,
     ``day``: the model budget of one draft, and of all drafts of a day (UTC). ``asleep``: after so long without a look
-    at the clock, the machine has slept; only where something looks more often.
+    at the clock, the machine has slept; only where something looks more often. ``finds_plan_files``: whether the
+    files of repositories are listed, which only a dashboard shows.
     """
 
     first_retry: Duration = Duration(1_000)
@@ -84,6 +85,7 @@ class Limits:
     acting: int = 4
     polling: Polling | None = None
     asleep: Duration | None = None
+    finds_plan_files: bool = False
     timeouts: WriteTimeouts = field(default_factory=WriteTimeouts)
 
     @property

@@ -126,7 +126,7 @@ class Sentences(LogText):
                 verb = "tries out" if present else "no longer tries out"
                 return f"the merge queue {verb} {self.item(pull)} as {commit[:7]}"
             case Pushed(source, files, numbers):
-                changed = files or [f"#{number}" for number in numbers]
+                changed = files or [f"#{number}" for number in numbers] or ["a plan file"]
                 return f"{_name_sender(source)} pushed changes of {', '.join(changed)}"
             case WorkflowRan(_, run, cancelled=cancelled):
                 name = f" {self.text(run.name)}" if run.name else ""

@@ -22,6 +22,7 @@ from bot.record.inbound import (
 from bot.record.policy import PATHS
 from bot.record.snapshots import RunKind
 from bot.record.text import Place
+from bot.text.plan_paths import is_plan_path
 from bot.vocabulary import IssueId
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
@@ -240,7 +241,8 @@ def _pushed(collector: TextCollector, event: PushEvent) -> Inbound | None:
     changed = {file for one in event.commits for file in (*one.added, *one.removed, *one.modified)}
     unclear = event.forced or len(event.commits) >= MOST_COMMITS
     files = tuple(file for file in PATHS.values() if unclear or file in changed)
-    return Pushed(collector.source(event), files) if files else None
+    is_read = bool(files) or any(map(is_plan_path, changed))
+    return Pushed(collector.source(event), files) if is_read else None
 
 
 ROWS: dict[tuple[str, str], Any] = {

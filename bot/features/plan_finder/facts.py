@@ -1,0 +1,75 @@
+"""Keeps the list of each repository's plan files in the state."""
+
+from enum import StrEnum
+
+from bot.frozen import dataclass
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.record.inbound import FeatureInbound, Inbound
+from bot.record.kind import Fact, kind
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+from bot.vocabulary import Index, Instant, IssueId, RepoId
+
+
+class Gap(StrEnum):
+    """Why a list may lack files."""
+
+    REFUSED = "refused"
+    """The token or the App may not read the repository's contents."""
+    TRUNCATED = "truncated"
+    """GitHub or ecos cut the list."""
+
+
+@dataclass(frozen=True, slots=True)
+class FileList:
+    """The plan files on a default branch. ``pushed_at``: GitHub's time of the last push before they were listed."""
+
+    pushed_at: Instant
+    paths: tuple[str, ...] = ()
+    gap: Gap | None = None
+
+
+FILE_LISTS = FeatureTable("plan-file-lists", RepoId, FileList, whole=True)
+"""No rule reads it, so changing it supersedes no decision."""
+
+
+@kind("plan-files-listed")
+class PlanFilesListed(FeatureInbound):
+    """``item`` has the number 0: it stands for the repository."""
+
+    item: IssueId
+    files: FileList
+
+
+@kind("plan-files-observed")
+class PlanFilesObserved(Fact):
+    repo: RepoId
+    files: FileList
+
+
+def record_list(inbound: Inbound, situation: Situation) -> Decision:
+    if not isinstance(inbound, PlanFilesListed):
+        return NOTHING
+    return Decision((PlanFilesObserved(inbound.item.repo, inbound.files),))
+
+
+def _store_list(branch: State, fact: PlanFilesObserved, index: Index, now: Instant) -> None:
+    FILE_LISTS.put(branch, fact.repo, fact.files, None)
+
+
+def _describe_inbound(inbound: PlanFilesListed, say: LogText) -> str:
+    return f"the files of {say.repository(inbound.item.repo)} were listed"
+
+
+def _describe_fact(fact: PlanFilesObserved, say: LogText) -> str:
+    return f"plan files in {say.repository(fact.repo)}: {len(fact.files.paths)}"
+
+
+FOLD = Fold(PlanFilesObserved, _store_list)
+DESCRIPTIONS = (
+    LogDescription(PlanFilesListed, _describe_inbound),
+    LogDescription(PlanFilesObserved, _describe_fact),
+)

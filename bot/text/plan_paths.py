@@ -1,0 +1,58 @@
+"""Tells from the path of a file whether it is a plan, by the usual places and names."""
+
+import re
+
+_TOOLS = re.compile(
+    r"(?P<above>(?:[^/]+/)*?)(?:"
+    r"specs/[0-9][^/]*/tasks\.md"  # spec-kit
+    r"|\.kiro/specs/[^/]+/tasks\.md"
+    r"|openspec/changes/[^/]+/tasks\.md"
+    r"|\.?backlog/tasks/[^/]+ - [^/]+\.md"
+    r")"
+)
+_PLAN_FOLDER = re.compile(
+    r"(?:docs?/)?(?:prds?|prd-moc|moc|epics?|intents?|roadmaps?)/", re.IGNORECASE
+)
+_PLAN_NAME = re.compile(
+    r"(?i:prd(?:[-_ ].*)?|epic[-_ ]?[0-9].*|roadmap)"
+    r"|(?:EPIC|MOC|INTENT|ROADMAP)[-_ ].*"
+    r"|.*-MASTER"
+)
+_OTHER_FOLDER = re.compile(
+    r"[._]?(?:archive[ds]?|templates?|mod[eè]les?|adrs?|examples?|fixtures|testdata|tests?|node_modules|vendor)"
+    r"|\.github|\.specify",
+    re.IGNORECASE,
+)
+_NUMBERED_PLAN = re.compile(r"(?:prd|moc|epic|intent)[-_ ]?0*[1-9]", re.IGNORECASE)
+_KINDS = frozenset(("prd", "prds", "moc", "epic", "epics", "intent", "intents", "roadmap"))
+_NO_PLANS = frozenset(
+    ("index", "readme", "template", "modele", "modèle", "adr", "archive", "archived")
+)
+
+
+def is_plan_path(path: str) -> bool:
+    """Whether people usually keep a plan at ``path``. Templates, archives, indexes and decisions are no plans."""
+    if not path.isprintable() or not path.lower().endswith(".md"):
+        return False
+    if of_tool := _TOOLS.fullmatch(path):
+        return not _has_other_folder(of_tool["above"])
+    folders, _, name = path.rpartition("/")
+    stem = name[: -len(".md")]
+    if _has_other_folder(folders) or _is_other_document(stem):
+        return False
+    return bool(_PLAN_FOLDER.match(path) or _PLAN_NAME.fullmatch(stem))
+
+
+def _has_other_folder(folders: str) -> bool:
+    return any(_OTHER_FOLDER.fullmatch(folder) for folder in folders.split("/"))
+
+
+def _is_other_document(stem: str) -> bool:
+    """Whether the name says so. ``PRD-000-index`` does; ``PRD-012-search-index`` is a plan about an index."""
+    words = re.findall(r"[^\W\d_]+", stem.casefold())
+    subject = [word for word in words if word not in _KINDS]
+    if not subject:
+        return False
+    if _NUMBERED_PLAN.match(stem):
+        return stem.casefold().endswith(".template")
+    return subject[0] in _NO_PLANS or subject[-1] in _NO_PLANS

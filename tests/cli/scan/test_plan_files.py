@@ -1,0 +1,101 @@
+"""A scan lists plan files, at one request for each repository that was pushed to."""
+
+import shlex
+
+import httpx
+import pytest
+
+from bot.features.plan_finder import listing
+from bot.lab.sandbox import acts
+from bot.system import terminal
+from bot.system.clock import wall_clock
+from bot.vocabulary import Instant
+from tests.cli.scan.hub import LIB, WEB, at, refusal
+
+long = pytest.mark.long
+AWKWARD = "PRD/l'été [bold]  $HOME.md"
+
+
+def write(hub, repo, path, body="- [ ] Work", seconds_later=0):
+    moment = Instant(wall_clock() + 1000 * seconds_later)
+    hub.world.act(acts.WriteFile("anna", repo, path, body), moment)
+
+
+def list_asked_trees(hub):
+    return sorted(path.split("/")[3] for path in hub.take() if "/git/trees/" in path)
+
+
+def test_it_prints_the_command_that_splits_a_file(run, hub):
+    write(hub, LIB, AWKWARD)
+    write(hub, LIB, "PRD/INDEX.md")
+
+    screen = run("scan", "octo/lib").out
+
+    commands = [shlex.split(line) for line in screen.splitlines() if " split " in line]
+    assert commands == [["ecos", "split", f"octo/lib:{AWKWARD}"]]
+    assert "none found" not in screen
+    assert list_asked_trees(hub) == ["lib"]
+
+
+@long
+def test_the_command_is_quoted_for_powershell(run, hub, monkeypatch):
+    write(hub, LIB, AWKWARD)
+    monkeypatch.setattr(terminal, "WINDOWS", True)
+    assert "ecos split 'octo/lib:PRD/l''été [bold]  $HOME.md'" in run("scan", "octo/lib").out
+
+
+@long
+def test_only_a_repository_that_was_pushed_to_is_asked_again(run, hub):
+    write(hub, LIB, "PRD/a b.md")
+    write(hub, WEB, "ROADMAP.md")
+    first = run.scan("octo")["plan_files"]
+    assert list_asked_trees(hub) == ["api", "lib", "web"]
+    assert run.scan("octo")["plan_files"] == first
+    assert list_asked_trees(hub) == []
+
+    write(hub, WEB, "ROADMAP.md", None, seconds_later=2)
+    url = "https://github.com/octo/lib/blob/HEAD/PRD/a%20b.md"
+    assert run.scan("octo")["plan_files"] == [
+        {"repository": "octo/lib", "path": "PRD/a b.md", "url": url}
+    ]
+    assert list_asked_trees(hub) == ["web"]
+    assert run.scan("octo/web")["plan_files"] == []
+
+
+@long
+def test_a_token_without_access_to_contents_is_told_and_asked_again(run, hub):
+    write(hub, LIB, "ROADMAP.md")
+    hub.trouble = at("/git/trees/", refusal(403, "Resource not accessible"))
+    told = run("scan", "octo/lib")
+    assert told.code == 0
+    assert "files of octo/lib: to find plans there, the token needs" in told.out
+
+    hub.trouble = lambda _: None
+    found = run.scan("octo/lib")
+    assert (len(found["plan_files"]), found["plan_file_gaps"]) == (1, [])
+
+
+@long
+def test_an_empty_repository_is_asked_once(run, hub):
+    hub.trouble = at("/git/trees/", refusal(409, "Git Repository is empty."))
+    found = run.scan("octo/lib")
+    run.scan("octo/lib")
+    assert (found["plan_files"], found["plan_file_gaps"]) == ([], [])
+    assert list_asked_trees(hub) == ["lib"]
+
+
+@long
+@pytest.mark.parametrize(("count", "is_truncated"), [(13, True), (listing.MOST_FILES + 1, False)])
+def test_a_list_that_is_cut_says_so_and_hides_no_other_repository(run, hub, count, is_truncated):
+    write(hub, WEB, "ROADMAP.md")
+    write(hub, LIB, "README.md", seconds_later=2)
+    paths = (f"PRD/{number:03}{'𐐀' * 240}.md" for number in range(count))
+    tree = [{"path": path, "mode": "100644", "type": "blob"} for path in paths]
+    answer = httpx.Response(200, json={"tree": tree, "truncated": is_truncated})
+    hub.trouble = at("/lib/git/trees/", answer)
+
+    screen = run("scan", "octo").out
+
+    assert "too many files to list all plans of octo/lib." in screen
+    assert "ecos split octo/web:ROADMAP.md" in screen
+    assert f"and {min(count, listing.MOST_FILES) - 11} more" in screen

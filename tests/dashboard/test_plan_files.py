@@ -1,0 +1,81 @@
+"""The list of plan files, and how it follows pushes. anna is an admin, and rita may only read public repositories."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.journal import Requested
+from bot.orchestrator.runtime.limits import Limits
+from bot.vocabulary import HOUR, RepoName
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.harness import MINUTE, AgentHarness
+from tests.features.claims.runs.crew import start_polling
+from tests.replica.virtual import Course
+
+long = pytest.mark.long
+WAZAA, VAULT = RepoName("gerivdb", "WAZAA"), RepoName("gerivdb", "Vault")
+AWKWARD = 'PRD/<b onclick="x">été & #1?.md'
+PLAN = "# Le panier\n\n## Tâches\n\n- [ ] Ajouter un panier\n- [ ] Ajouter une recherche\n"
+
+
+def start(**more):
+    return AgentHarness(course=Course(limits=Limits(finds_plan_files=True)), **more)
+
+
+def write(harness, repo, path, body=PLAN):
+    harness.act(acts.WriteFile("anna", repo, path, body))
+    harness.settle()
+
+
+def list_requests(harness):
+    return [entry for entry in harness.world.journal if isinstance(entry, Requested)]
+
+
+def count_trees(harness):
+    return sum("/git/trees/" in request.path for request in list_requests(harness))
+
+
+def list_paths(visitor):
+    return [row["path"] for row in visitor.json("/plan-files")["files"]["rows"]]
+
+
+def test_a_viewer_sees_only_files_of_their_repositories_and_paths_stay_text():
+    harness = start()
+    write(harness, WAZAA, AWKWARD)
+    write(harness, VAULT, "PRD/Geheimnis.md")
+    anna, rita = Visitor(harness, "anna"), Visitor(harness, "rita")
+
+    hidden, public = anna.json("/plan-files")["files"]["rows"]
+    assert (hidden["path"], public["path"]) == ("PRD/Geheimnis.md", AWKWARD)
+    for page in ("/", "/plan-files", public["split"]):
+        assert "&lt;b onclick" in anna.html(page)
+        assert "<b onclick" not in anna.html(page)
+        assert "Geheimnis" not in rita.html(page) + str(rita.json(page))
+        assert not re.search(">Split<|/actions/", rita.html(page))
+    assert rita.get(hidden["split"]).status_code == 404
+
+
+@long
+@pytest.mark.parametrize("polls", [False, True])
+def test_it_costs_one_request_for_each_push_and_none_for_a_restart(polls):
+    harness = start_polling() if polls else AgentHarness()
+    assert count_trees(harness) == 0, "no dashboard, no requests"
+    writes = sum(request.effect is not None for request in list_requests(harness))
+    limits = replace(harness.course.limits, finds_plan_files=True)
+    harness.course = replace(harness.course, limits=limits)
+    harness.die()
+    harness.settle()
+    first = count_trees(harness)
+    assert 0 < first <= len(harness.state.repositories)
+
+    write(harness, WAZAA, "ROADMAP.md")
+    assert list_paths(Visitor(harness, "anna")) == ["ROADMAP.md"]
+    harness.die()
+    harness.wait(5 * MINUTE if polls else 2 * HOUR)
+    assert count_trees(harness) == first + 1
+
+    write(harness, WAZAA, "ROADMAP.md", None)
+    assert list_paths(Visitor(harness, "anna")) == []
+    assert sum(request.effect is not None for request in list_requests(harness)) == writes
