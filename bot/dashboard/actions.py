@@ -7,6 +7,7 @@ from functools import partial
 
 from bot.dashboard.page import Data, Forbidden, NotFound, Parts, Request, Viewer, iso
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_run
+from bot.dashboard.starting.plan_files import find_file
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
@@ -15,6 +16,7 @@ from bot.features.claims.runs.facts import LimitsCalled
 from bot.features.claims.runs.limits import is_base_failing
 from bot.features.claims.runs.service.requesting import TextNotApproved, is_plan, request_run
 from bot.features.drafts.handlers import JUDGING
+from bot.features.drafts.plan_files.service.writing import RIGHT, split_file
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.say.replies import reply
@@ -184,6 +186,16 @@ async def _split(viewer: Viewer, request: Request) -> Notice | None:
     return None if open_lines(item, viewer.audience) else Notice(_NO_OPEN_LINES)
 
 
+async def _split_file(viewer: Viewer, request: Request) -> str:
+    """Lead to the file's master issue, whose page shows the proposal."""
+    assert viewer.user is not None
+    repo, path = find_file(viewer, request.form)
+    if not (await viewer.role(repo)).covers(RIGHT):
+        raise Forbidden(message("To split a file, you need write rights in its repository."))
+    item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
+    return f"/issues/{target(viewer, item)}"
+
+
 async def _ask_for_changes(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
     item = await _item(viewer, request)
@@ -264,6 +276,7 @@ async def _writes(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
 ACTIONS: dict[str, Callable[[Viewer, Request], Awaitable[str | Notice | None]]] = {
     "/actions/track": _track,
     "/actions/split": _split,
+    "/actions/split-file": _split_file,
     "/actions/run": _run,
     "/actions/changes": _ask_for_changes,
     "/actions/stop": _stop,

@@ -8,10 +8,11 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits
-from bot.vocabulary import HOUR, RepoName
-from tests.dashboard.visitor import Visitor
+from bot.vocabulary import HOUR, Language, RepoName
+from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.crew import start_polling
+from tests.replica.harness import policy
 from tests.replica.virtual import Course
 
 long = pytest.mark.long
@@ -55,6 +56,30 @@ def test_a_viewer_sees_only_files_of_their_repositories_and_paths_stay_text():
         assert "Geheimnis" not in rita.html(page) + str(rita.json(page))
         assert not re.search(">Split<|/actions/", rita.html(page))
     assert rita.get(hidden["split"]).status_code == 404
+
+    applied = harness.state.applied
+    for login, row, status in (("rita", hidden, 404), ("rita", public, 403), ("tom", public, 403)):
+        form = form_in(anna.html(row["split"]), "/actions/split-file")
+        assert Visitor(harness, login).post("/actions/split-file", **form).status_code == status
+    assert harness.state.applied == applied
+
+
+@long
+def test_a_new_installation_leads_from_a_file_to_a_proposal():
+    harness = start(policy=replace(policy(), masters=(), language=Language("fr")))
+    write(harness, VAULT, AWKWARD)
+    operator = with_key(harness)
+    assert "Découpez un fichier de plan" in operator.html("/")
+    (row,) = operator.json("/")["plan_files"]["rows"]
+    assert row["master"] is None
+
+    form = form_in(operator.html(row["split"]), "/actions/split-file")
+    page = operator.post("/actions/split-file", **form).headers["location"]
+    harness.settle()
+
+    assert "Ajouter un panier" in operator.html(operator.json(page)["buttons"]["proposal"])
+    assert f'href="{page}">issue principale Vault#' in operator.html("/plan-files")
+    assert operator.post("/actions/split-file", **form).headers["location"] == page
 
 
 @long

@@ -63,7 +63,7 @@ class Visitor:
     def get(self, path: str) -> httpx.Response:
         return self.send("GET", path)
 
-    def post(self, path: str, **form: str) -> httpx.Response:
+    def post(self, path: str, /, **form: str) -> httpx.Response:
         return self.send("POST", path, data={"csrf": self.csrf, **form})
 
     def html(self, path: str) -> str:

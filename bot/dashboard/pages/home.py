@@ -76,7 +76,7 @@ async def overview(viewer: Viewer, request: Request) -> Data:
     data = await parts.kept(Cache).get(("overview", request.twin), viewer, compute)
     return await with_actions(data, viewer, parts) | {
         "first_steps": await add_buttons(data["first_steps"], viewer),
-        "plan_files": await offer_files(viewer),
+        "plan_files": await offer_files(viewer, parts),
         "running": await running(viewer, parts),
         "paused": await paused(viewer, parts),
         "today": day(parts.now()),

@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 
-from bot.dashboard.page import Data, Viewer
+from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.starting.offers import offer_buttons
-from bot.dashboard.starting.plan_files import build_row, list_visible_files
+from bot.dashboard.starting.plan_files import build_file_rows, list_visible_files
 from bot.features.plan_finder.report import list_gaps
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
@@ -43,11 +43,11 @@ async def add_buttons(steps: Data, viewer: Viewer) -> Data:
     return steps | rows | {"importing": bool(viewer.audience.state.imports)}
 
 
-async def offer_files(viewer: Viewer) -> Data:
+async def offer_files(viewer: Viewer, parts: Parts) -> Data:
     """Return the first few plan files as ``rows``, and the ``total`` of all."""
     files = list_visible_files(viewer)
     return {
-        "rows": [await build_row(viewer, repo, path) for repo, path in files[:OFFERED]],
+        "rows": await build_file_rows(viewer, parts, files[:OFFERED]),
         "total": len(files),
         "gaps": list_gaps(viewer.audience.state, viewer.sees),
     }

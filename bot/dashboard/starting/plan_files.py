@@ -1,14 +1,16 @@
 """The plan files that a viewer may see, as rows for ``plan_files/rows.html``."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from urllib.parse import urlencode
 
-from bot.dashboard.page import Data, NotFound, Viewer
+from bot.dashboard.cache import Cache
+from bot.dashboard.page import Data, NotFound, Parts, Viewer
+from bot.features.drafts.plan_files.master_issue import list_master_issues, make_key
+from bot.features.drafts.plan_files.service.writing import RIGHT
 from bot.features.plan_finder.report import describe_file, list_files
-from bot.vocabulary import Permission, RepoId
+from bot.vocabulary import IssueId, RepoId
 
 PAGE = "/plan-files"
-NEEDED = Permission.TRIAGE
 
 
 def list_visible_files(viewer: Viewer) -> list[tuple[RepoId, str]]:
@@ -25,12 +27,43 @@ def find_file(viewer: Viewer, fields: Mapping[str, str]) -> tuple[RepoId, str]:
     raise NotFound
 
 
-async def build_row(viewer: Viewer, repo: RepoId, path: str) -> Data:
-    """``split``: the page that asks for a confirmation, if the viewer may split the file."""
+async def build_file_rows(
+    viewer: Viewer, parts: Parts, files: Sequence[tuple[RepoId, str]]
+) -> list[Data]:
+    """Describe each file, with its master issue and the button that the viewer may press."""
+    if not files:
+        return []
+    issues = await parts.kept(Cache).get("issues of files", viewer, _index_master_issues)
+    return [
+        await _build_row(viewer, repo, path, _find_master(repo, path, issues))
+        for repo, path in files
+    ]
+
+
+def _index_master_issues(viewer: Viewer) -> Data:
+    """Return the master issues of files by their keys. If two have one key, the first counts."""
+    issues: Data = {}
+    for issue in list_master_issues(viewer.audience.state, viewer.audience.words):
+        issues.setdefault(issue.mark.key, issue.item)
+    return issues
+
+
+def _find_master(repo: RepoId, path: str, issues: Mapping[str, IssueId]) -> IssueId | None:
+    """Look in the file's repository first. `ecos split --repository` may have chosen another."""
+    others = sorted({issue.repo for issue in issues.values()})
+    keys = (make_key(target, repo, path) for target in (repo, *others))
+    return next((issues[key] for key in keys if key in issues), None)
+
+
+async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | None) -> Data:
+    """``split``: the page that asks for a confirmation, if the viewer may split the file.
+
+    The button writes only in the file's repository, so there is none if the master issue is elsewhere.
+    """
     audience = viewer.audience
     name = audience.state.repositories[repo].snapshot.name
-    master = None
-    may_split = await viewer.may(NEEDED, repo)
+    is_here = master is None or master.repo == repo
+    may_split = is_here and await viewer.may(RIGHT, repo)
     confirmation = f"{PAGE}?{urlencode({'repository': str(name), 'path': path})}"
     return describe_file(name, path, audience.pages) | {
         "master": viewer.item(master) if master else None,

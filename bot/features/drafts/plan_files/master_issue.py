@@ -1,6 +1,6 @@
 """Finds the master issue of a plan file in the state, and makes its description. Pure."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import PurePosixPath
 from urllib.parse import quote
 
@@ -40,8 +40,7 @@ class PlanFile:
 
     @property
     def key(self) -> str:
-        """Stands for the file in all its versions."""
-        return digest(f"{self.target} {self.home} {self.path}")
+        return make_key(self.target, self.home, self.path)
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,9 +53,21 @@ class MasterIssue:
     mark: SourceMark
 
 
+def make_key(target: RepoId, home: RepoId | None, path: str) -> str:
+    """Return what stands for a file in all its versions."""
+    return digest(f"{target} {home} {path}")
+
+
 def find_master_issue(
     file: PlanFile, state: State, words: Callable[[TextId], str | None]
 ) -> MasterIssue | None:
+    issues = list_master_issues(state, words)
+    return next((issue for issue in issues if issue.mark.key == file.key), None)
+
+
+def list_master_issues(
+    state: State, words: Callable[[TextId], str | None]
+) -> Iterator[MasterIssue]:
     """Only an issue that ecos opened counts, since anybody can copy a mark. One that was dropped does not."""
     accounts = (STAND_IN, state.app and state.app.user)
     own_issues = (issue for issue in state.items.values() if issue.author.id in accounts)
@@ -65,9 +76,8 @@ def find_master_issue(
             continue
         body = words(issue.body) or ""
         mark = read_mark(body)
-        if mark is not None and mark.key == file.key:
-            return MasterIssue(issue.id, issue.body, body, mark)
-    return None
+        if mark is not None:
+            yield MasterIssue(issue.id, issue.body, body, mark)
 
 
 def write_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:
