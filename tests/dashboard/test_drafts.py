@@ -150,3 +150,15 @@ def test_a_draft_hides_no_address_and_has_no_markup_of_its_own() -> None:
         in html
     )
     assert "<td>g</td>" in html
+
+
+@long
+def test_the_page_of_a_split_shows_what_gets_no_issue():
+    site = split()
+    question = "```\n\n### Questions\n\n- `Which <b pager?`\n<!--"
+    site.change(("[x] N3", "[ ] N3"), ("```\n<!--", question))
+
+    page = Visitor(site, "anna").html(site.page())
+
+    assert "<h2>Questions</h2>" in page
+    assert "<code>Which &lt;b pager?</code>" in page

@@ -136,7 +136,8 @@ def _complete_items(environment: Mapping[str, str], words: Sequence[str], most: 
         before = words[place - 1].lstrip("-").casefold() if place else ""
         is_value = before in KEYWORDS and KEYWORDS[before] not in _ITEMS
         is_duration = DURATION.fullmatch(" ".join(words[place : place + 2]))
-        if items == most or is_value or is_duration:
+        is_named_later = most == 1 and "--issue" in words[place:]
+        if items == most or is_value or is_duration or is_named_later:
             continue
         if before not in aliases:
             completed[place] = complete_item(word, environment)

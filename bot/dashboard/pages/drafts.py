@@ -51,16 +51,23 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
 
 
 def _shown(text: str, purpose: Purpose, pages: str) -> Data:
-    """Of a split: what made it, and the issues as the approval reads them."""
+    """Of a split: what made it, the issues as the approval reads them, and what gets no issue."""
     if purpose is not Purpose.SPLIT:
-        return {"html": as_html(text, pages), "issues": [], "unticked": [], "dependencies": []}
-    read, introduction = comment.read(text), text.partition("\n- [")[0]
+        return {
+            "html": as_html(text, pages),
+            "issues": [],
+            "unticked": [],
+            "dependencies": [],
+            "ending": "",
+        }
+    read, introduction = comment.read(text), re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
     needs = inherit_needs({issue.key: issue.needs for issue in read.issues}, read.unticked_needs)
     return {
         "html": as_html(re.sub(r"\A#.*", "", introduction), pages),
         "issues": [asdict(issue) | {"needs": needs[issue.key]} for issue in read.issues],
         "unticked": sorted(read.unticked),
         "dependencies": [asdict(row) for row in comment.read_dependencies(text) if row.ticked],
+        "ending": as_html(comment.read_ending(text), pages),
     }
 
 

@@ -136,6 +136,17 @@ def read_dependencies(text: str) -> Iterator[WrittenDependency]:
             yield WrittenDependency(found[1], tuple(_ITEM.findall(found[2])), box[1] != " ")
 
 
+def read_ending(text: str) -> str:
+    """Return the sections after the last block of code and the last box: the verdicts, and what is left out."""
+    lines: list[str] = []
+    for piece in _pieces(text):
+        if isinstance(piece, list) or _BOX.match(piece):
+            lines.clear()
+        elif lines or piece.startswith("### "):
+            lines.append(piece)
+    return "\n".join(lines)
+
+
 def _pieces(text: str) -> Iterator[str | list[str]]:
     """The lines outside of code, and each block of code as its lines."""
     lines = iter(with_plain_ends(text).split("\n"))

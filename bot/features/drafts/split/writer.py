@@ -154,6 +154,7 @@ class _Writer:
         while issues or has_verdicts:
             parts = (
                 f"## {self._say.title()}\n\n{signature}",
+                *self._point_out_addresses(issues),
                 *(self._issues(issues, doubts) if issues else [self._say.no_issue()]),
                 *self._left_out(issues, verified, problems),
             )
@@ -167,6 +168,14 @@ class _Writer:
                 break
             problems.append(Problem(issues.pop().issue.key, Flaw.TOO_MANY))
         return Made(None, Engine.TEMPLATE, None)
+
+    def _point_out_addresses(self, issues: Sequence[Checked]) -> Iterator[str]:
+        """Yield a remark for each issue whose code has addresses of other machines that the plan lacks."""
+        known = find_addresses(f"{self._brief.text}\n{self._source}")
+        for issue in (checked.issue for checked in issues):
+            if addresses := find_outside_addresses(f"{issue.title}\n{issue.body}") - known:
+                shown = Markdown(", ").join(map(show_words, sorted(addresses)))
+                yield self._say.outside_addresses(key=issue.key, addresses=shown)
 
     def _find_homes_of_files(self, verified: Verified) -> Iterator[RepoId]:
         """Yield the repositories of the files that show lines to be done."""
@@ -191,10 +200,6 @@ class _Writer:
 
     def _block(self, one: Checked, doubts: Mapping[str, IssueId]) -> str:
         remarks = [self._say.serves(words=show_words(one.issue.quote))] if one.issue.quote else []
-        addresses = find_outside_addresses(f"{one.issue.title}\n{one.issue.body}")
-        if strange := sorted(addresses - find_addresses(f"{self._brief.text}\n{self._source}")):
-            shown = Markdown(", ").join(map(show_words, strange))
-            remarks.append(self._say.outside_addresses(addresses=shown))
         if (item := doubts.get(one.issue.key)) is not None:
             remarks.append(self._say.may_exist(name=self._audience.name(item)))
         return comment.block(self._written(one), remarks, self._audience.language)

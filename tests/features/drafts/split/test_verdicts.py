@@ -77,6 +77,7 @@ def test_in_french_a_missing_path_is_filed_as_new_and_a_strange_address_is_point
     world.tell("/ecos approve")
 
     assert "qui existent : `bench/load.py`" in section(text, "Déjà fait")
+    assert comment.read_ending(text).startswith("### Questions\n")
     assert "Le modèle demande : `Qui ?`" in text
     assert "que le plan n'a pas : `https://other.example/v1`" in text
     assert "`bench/load.py` et `bench/rate.py` (nouveau)." in world.text("WAZAA#32")
