@@ -135,7 +135,7 @@ class Sections:
 
     def _read_text(self, line: Line) -> str:
         """Return the words of ``line`` with its code, without accents, and with each item as ``owner/repo#1``."""
-        letters = [*line.text[:LONGEST]]
+        letters = ["row " if letter == "№" else letter for letter in line.text[:LONGEST]]
         for piece, place in zip(line.pieces, line.begins, strict=True):
             if piece.kind in (Kind.CODE, Kind.BREAK, Kind.TAG) and place < LONGEST:
                 letters[place] = show_piece(piece, self._source)

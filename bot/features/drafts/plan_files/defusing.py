@@ -1,7 +1,8 @@
 """Makes a file's Markdown harmless in an issue. Pure.
 
 In a file, GitHub gives ``@name``, ``#2`` and ``/ecos`` no meaning. In an issue they would notify, link and command, so
-they become code. An item that is named with its repository or by its address is meant as one, and stays.
+they become code. ecos takes even ``#2`` in code for a mistyped item, so a short number, with which a plan counts its
+own boxes or sections, becomes ``№2``. An item that is named with its repository or by its address stays.
 """
 
 import re
@@ -14,13 +15,10 @@ from bot.text.hidden import without_hidden
 from bot.text.markdown.blocks import hides_what_follows
 
 _SEPARATOR = "<!-- -->"
-_LIVE = r"""
-    (?P<live>
-        (?<![A-Za-z0-9]) (?: \\?@ | &commat; | &\#0*64; | &\#x0*40; ) [a-z0-9] (?: [a-z0-9/_-]* [a-z0-9] )?
-      | (?<![A-Za-z0-9&]) (?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![^\W_])
-      | (?<![^\s>]) \\?/ecos (?![\w/.-])
-    )
-"""
+_PERSON = r"(?: \\?@ | &commat; | &\#0*64; | &\#x0*40; ) [a-z0-9] (?: [a-z0-9/_-]* [a-z0-9] )?"
+_NUMBER = r"(?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![a-z0-9])"
+_COMMAND = r"(?<![^\s>]) \\?/ecos (?![\w/.-])"
+_LIVE = rf"(?P<live> (?<![a-z0-9]) (?!(?<=&)\#[0-9]+;) (?: {_PERSON} | {_NUMBER} )+ | {_COMMAND} )"
 _ATTRIBUTE = r"""[a-z_:][\w.:-]* (?: \s*=\s* (?: "[^"]*" | '[^']*' | [^\s"'=<>`]+ ) )?"""
 _TAG = rf"</?[a-z][a-z0-9-]* (?: \s+ {_ATTRIBUTE} )* \s* /?>"
 _IN_HTML = re.compile(rf"{_LIVE} | {_TAG}", re.VERBOSE | re.IGNORECASE)
@@ -36,6 +34,7 @@ _IN_MARKDOWN = re.compile(
     """,
     re.VERBOSE | re.IGNORECASE | re.DOTALL,
 )
+_OWN_NUMBERS = re.compile(r"(?:#[0-9]{1,2}(?:\.[0-9]+)*)+")
 _CELL_END = re.compile(r"((?<!\\)\|)")
 
 
@@ -78,9 +77,12 @@ def _turn_into_code(found: re.Match[str]) -> str:
         return "\\`" * len(found["stray"])
     if not found["live"]:
         return found[0]
+    shown = _show(found["live"])
+    if _OWN_NUMBERS.fullmatch(shown):
+        return shown.replace("#", "№")
     before = _SEPARATOR if found.string.endswith("`", 0, found.start()) else ""
     after = _SEPARATOR if _IN_MARKDOWN.match(found.string, found.end()) else ""
-    return f"{before}`{_show(found['live'])}`{after}"
+    return f"{before}`{shown}`{after}"
 
 
 def _break_up(found: re.Match[str]) -> str:
@@ -97,4 +99,5 @@ def _show(written: str) -> str:
 
 @cache
 def _build_parser() -> MarkdownIt:
-    return MarkdownIt("commonmark").enable("table").disable("inline")
+    """A footnote looks like the definition of a link, so both are read as paragraphs."""
+    return MarkdownIt("commonmark").enable("table").disable(["inline", "reference"])

@@ -83,7 +83,8 @@ def list_master_issues(
 def write_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:
     """Write the description of a new master issue, or the next one of ``issue``."""
     repo = issue.item.repo if issue else file.target
-    text = f"{file.plan.text}\n\n---\n\n{_name_source(file, repo, state, pages)}"
+    # As a quote, the footer belongs to no section of the plan.
+    text = f"{file.plan.text}\n\n> {_name_source(file, repo, state, pages)}"
     mark = write_mark(SourceMark(file.key, file.plan.version, describe_lines(text)))
     if issue is None:
         return f"{text}\n\n{mark}"

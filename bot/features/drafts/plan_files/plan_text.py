@@ -1,6 +1,5 @@
 """Turns the text of a plan file into the title and text of its master issue, or refuses it. Pure."""
 
-import re
 from pathlib import PurePosixPath
 
 from bot.errors import UserMistake
@@ -11,18 +10,17 @@ from bot.github.writes.marker import digest
 from bot.text.markdown.document import Block
 from bot.text.markdown.lists import find_heading_level, show_piece
 from bot.text.markdown.reader import read
-from bot.text.outline import read_outline
 from bot.text.plain import plain
-from bot.text.relations import grammar
+from bot.text.plan.front_matter import read_front_matter
+from bot.text.plan.header import is_plan
+from bot.text.secrets import Secrets
 
 TITLE_LIMIT = 200
-_TITLE_FIELD = re.compile(
-    r"\A---\n(?:(?!---\n).*\n)*?title:[ \t]*[\"']?(?P<title>.*?\w.*?)[\"']?[ \t]*\n"
-)
 
 
 def build_plan_text(path: str, content: str) -> PlanText:
     """``path`` has slashes, and ``content`` line feeds. Raises UserMistake if it is no plan."""
+    content = Secrets().mask(content)
     text = defuse(content)
     version = digest(text)
     is_outline = not fits(text)
@@ -34,15 +32,10 @@ def build_plan_text(path: str, content: str) -> PlanText:
     if not is_plan(text):
         raise refuse(
             path,
-            "ecos finds no work in it. A plan has a checklist, or a table or numbered steps "
-            'under a heading such as "Tasks"',
+            "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
+            'under a heading such as "Tasks". A template or a decision is none',
         )
     return PlanText(_choose_title(PurePosixPath(path), content), text, version, is_outline, is_cut)
-
-
-def is_plan(text: str) -> bool:
-    found = read_outline(read(text), grammar())
-    return bool(found.entries or found.criteria)
 
 
 def refuse(path: str, why: str) -> UserMistake:
@@ -51,10 +44,12 @@ def refuse(path: str, why: str) -> UserMistake:
 
 def _choose_title(path: PurePosixPath, content: str) -> str:
     """Tools call each plan ``tasks.md`` and give it the same heading, so its folder is its name."""
-    if field := _TITLE_FIELD.match(content):
-        return plain(field["title"], TITLE_LIMIT)
+    front_matter = read_front_matter(content)
+    if title := plain(front_matter.get("title"), TITLE_LIMIT):
+        return title
     if path.stem == "tasks" and path.parent.name:
         return plain(path.parent.name, TITLE_LIMIT)
+    content = content[front_matter.span.stop :]
     for line in read(content).lines:
         if line.block is Block.HEADING and find_heading_level(line, content) == 1:
             words = "".join(show_piece(piece, content) for piece in line.pieces)

@@ -36,6 +36,7 @@ from bot.text.entries import EntryKind
 from bot.text.markdown.blocks import line_at
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
+from bot.text.plan.header import find_awaited_plans
 from bot.text.relations import grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
@@ -155,6 +156,7 @@ class _Writer:
             parts = (
                 f"## {self._say.title()}\n\n{signature}",
                 *self._point_out_addresses(issues),
+                *self._name_awaited_plans(),
                 *(self._issues(issues, doubts) if issues else [self._say.no_issue()]),
                 *self._left_out(issues, verified, problems),
             )
@@ -176,6 +178,10 @@ class _Writer:
             if addresses := find_outside_addresses(f"{issue.title}\n{issue.body}") - known:
                 shown = Markdown(", ").join(map(show_words, sorted(addresses)))
                 yield self._say.outside_addresses(key=issue.key, addresses=shown)
+
+    def _name_awaited_plans(self) -> Iterator[str]:
+        if names := find_awaited_plans(self._source or self._brief.text):
+            yield self._say.awaited_plans(names=Markdown(", ").join(map(show_words, names)))
 
     def _find_homes_of_files(self, verified: Verified) -> Iterator[RepoId]:
         """Yield the repositories of the files that show lines to be done."""

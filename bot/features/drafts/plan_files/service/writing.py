@@ -23,7 +23,7 @@ from bot.orchestrator.why.cause_history import life_of
 from bot.record import codec
 from bot.record.inbound import Actor, CommandSubmitted, ItemChange, ItemWritten, Source
 from bot.record.payload import Done, Failed, Received
-from bot.state.feature_tables.plans import TRACKED
+from bot.state.feature_tables.plans import ENTRIES, TRACKED
 from bot.state.model import State
 from bot.state.views import ref_of
 from bot.system.tasks import wait_for
@@ -40,8 +40,9 @@ async def split_file(calls: Calls, by: Actor, role: Role, repo: RepoId, path: st
 
     ``role`` returns that of the person ``by``. Raises UserMistake or Outage.
     """
+    if not (await role(repo)).covers(RIGHT):
+        raise refuse(path, "that needs write rights in its repository")
     state = calls.replica.state
-    await _check_right(role, repo, path)
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
     issue = find_master_issue(file, state, calls.ports.history.text)
     if issue is not None and issue.item.repo != repo:
@@ -51,11 +52,6 @@ async def split_file(calls: Calls, by: Actor, role: Role, repo: RepoId, path: st
     item = await write_master_issue(calls, by, file)
     await calls.decide(CommandSubmitted(item, by, ("split",)))
     return item
-
-
-async def _check_right(role: Role, repo: RepoId, path: str) -> None:
-    if not (await role(repo)).covers(RIGHT):
-        raise refuse(path, "that needs write rights in its repository")
 
 
 async def write_master_issue(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
@@ -79,7 +75,9 @@ async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
     def find_issue() -> MasterIssue | None:
         return find_master_issue(file, calls.replica.state, calls.ports.history.text)
 
-    if find_issue() is None:
+    known = find_issue()
+    listed_before = _list_named_work(known.item, calls.replica.state) if known else set()
+    if known is None:
         await _open_issue(calls, by, file)
     if (issue := find_issue()) is None:
         raise Outage("ecos cannot read the file's master issue yet. Ask again in a minute")
@@ -92,7 +90,17 @@ async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
         await _wait_until(lambda: _has_version(find_issue(), file))
     if issue.item not in TRACKED.of(calls.replica.state):
         await calls.decide(CommandSubmitted(issue.item, by, ("track",)))
+    # A text of ecos states no links, so the person's command does. It checks rights and readers as usual.
+    for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
+        name = str(ref_of(calls.replica.state, part))
+        await calls.decide(CommandSubmitted(issue.item, by, ("link", name, "as", "contains")))
     return issue.item
+
+
+def _list_named_work(plan: IssueId, state: State) -> set[IssueId]:
+    """List the items that lines of ``plan`` stand for."""
+    listed = ENTRIES.of(state).get(plan)
+    return {item for entry in listed.entries for item in entry.items} if listed else set()
 
 
 def _has_version(issue: MasterIssue | None, file: PlanFile) -> bool:

@@ -1,0 +1,215 @@
+"""`ecos split FILE` against a running bot: from the file to the proposal, and again after a change."""
+
+import asyncio
+import shutil
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+
+import pytest
+
+from bot.api.rpc.server import has_right
+from bot.cli.main import main
+from bot.errors import UserMistake
+from bot.features.drafts.plan_files.operations import PREVIEW, WRITE
+from bot.features.drafts.plan_files.service.writing import split_file
+from bot.lab.demo.run import demo_run
+from bot.lab.runs.lab import OWNER, USER, shop
+from bot.lab.sandbox import acts
+from bot.record.clients import Grant
+from bot.record.snapshots import Actor
+from bot.vocabulary import Permission, RepoName, Visibility
+from tests.cli.living import lived_in, sandbox, settled
+
+pytestmark = pytest.mark.anyio
+long = pytest.mark.long
+API = RepoName(OWNER, "api")
+PLAN = """# Gift cards
+
+Asked for by @paul.
+
+/ecos mute
+
+## Tasks
+
+- [ ] Store cards, as in Issue #1
+- [ ] Show the balance
+"""
+
+
+@dataclass
+class Shop:
+    stage: object
+    environment: dict
+    capfd: object
+
+    async def act(self, act, *fields, by=USER, repo=API):
+        effect = self.stage.world.act(act(by, repo, *fields), self.stage.clock())
+        self.stage.box.touched()
+        await self.stage.rest()
+        return effect
+
+    async def split(self, *arguments):
+        """Return the exit code and the output."""
+        self.stage.clock.run()
+        code = await asyncio.to_thread(main, ["split", *arguments], self.environment)
+        await self.stage.rest()
+        return code, "".join(self.capfd.readouterr())
+
+    @property
+    def store(self):
+        return self.stage.world.store
+
+    def list_own_issues(self):
+        own = (issue for issue in self.store.issues.values() if issue.author == self.store.app.user)
+        return sorted(own, key=lambda issue: issue.id)
+
+
+@asynccontextmanager
+async def open_shop(folder, capfd, story=None):
+    async with demo_run(story or shop("api", "web"), folder / "data", 0) as stage:
+        await stage.rest()
+        environment = {
+            "ECOS_DATA_DIR": str(folder / "data"),
+            "ECOS_GITHUB_API_URL": stage.box.api_url,
+        }
+        yield Shop(stage, environment, capfd)
+
+
+@long
+async def test_a_file_becomes_a_master_issue_once_and_a_change_proposes_only_what_is_new(
+    tmp_path, capfd
+):
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.OpenIssue, "Another matter", "")
+        await it.act(acts.WriteFile, "docs/gift cards.md", PLAN)
+        code, said = await it.split("api:docs/gift cards.md")
+        assert (code, "--yes" in said, it.list_own_issues()) == (1, True, [])
+
+        code, said = await it.split("api:docs/gift cards.md", "--yes")
+        assert (code, "Show the balance" in said) == (0, True), said
+        (master,) = it.list_own_issues()
+        assert master.title == "Gift cards"
+        assert "by `@paul`.\n\n`/ecos` mute" in master.body
+        assert "/docs/gift%20cards.md)" in master.body
+        assert not it.stage.run.bot.state.links
+
+        await it.act(acts.Comment, 2, "/ecos approve")
+        assert len(it.list_own_issues()) == 3
+        edited = master.body.replace("## Tasks", "Mind the tax.\n\n## Tasks")
+        await it.act(acts.EditIssue, 2, None, edited.replace("\n", "\r\n"))
+        before = it.store.issues, it.store.comments
+        code, said = await it.split("api:docs/gift cards.md")
+        assert (code, "unchanged" in said) == (0, True), said
+        assert (it.store.issues, it.store.comments) == before
+
+        changed = PLAN.replace("- [ ] Store", "- [ ] Print a voucher\n- [ ] Store")
+        await it.act(acts.WriteFile, "docs/gift cards.md", changed)
+        address = f"{it.stage.box.url}/shop/api/blob/main/docs/gift%20cards.md?plain=1#L3"
+        code, said = await it.split(address, "--yes")
+        assert (code, "Print a voucher" in said, "balance" in said) == (0, True, False), said
+        master, *parts = it.list_own_issues()
+        assert "Mind the tax.\n\n## Tasks\n\n- [ ] Print a voucher" in master.body
+        assert len(parts) == 2
+
+
+async def test_who_may_not_write_gets_no_issue_and_agents_have_no_such_operation():
+    async def role(repo):
+        return Permission.TRIAGE
+
+    with pytest.raises(UserMistake, match="needs write rights"):
+        await split_file(None, Actor(7, "tom"), role, 1, "plan.md")
+    agent = Grant("ada", everything=True, agent=True)
+    assert not any(has_right(agent, operation.right) for operation in (PREVIEW, WRITE))
+
+
+async def test_it_says_what_becomes_public_and_names_no_private_place(tmp_path, capfd):
+    local = tmp_path / "notes" / "plan.md"
+    local.parent.mkdir()
+    local.write_text("---\ndepends_on: [PRD-002]\n---\n" + PLAN, "utf-16", newline="\r\n")
+    async with open_shop(tmp_path, capfd, shop("api", "web", policy={"trust": []})) as it:
+        await it.act(acts.ChangeVisibility, Visibility.PUBLIC, repo=RepoName(OWNER, "web"))
+        await it.act(acts.WriteFile, "secret-project/plan.md", PLAN)
+
+        code, said = await it.split(str(local), "--repository", "web", "--yes")
+        assert (code, "this local file will become public" in said) == (0, True), said
+        assert "waits for `PRD-002`" in said
+        assert "Store cards, as in Issue №1" in said
+        code, said = await it.split("api:secret-project/plan.md", "--repository", "web", "--yes")
+        assert (code, "this private file will become public" in said) == (0, True), said
+
+        bodies = [issue.body for issue in it.list_own_issues()]
+        assert len(bodies) == 2
+        assert not any(place in "".join(bodies) for place in ("notes", "shop/api", "secret"))
+
+
+@long
+async def test_what_is_no_plan_file_is_refused_and_nothing_is_written(tmp_path, capfd):
+    (tmp_path / "logo.md").write_bytes(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR")
+    (tmp_path / "large.md").write_text(PLAN + "x" * 1_000_000)
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.WriteFile, "README.md", "# Shop\n\nIt sells things.\n")
+        await it.act(acts.WriteFile, "data.md", PLAN + "\0" + PLAN)
+        await it.act(acts.WriteFile, "large.md", PLAN + "x" * 1_100_000)
+        refusals = {
+            ("api:README.md",): "does not look like a plan",
+            ("api:data.md",): "no text file",
+            ("api:large.md",): "larger than 1,000,000 bytes",
+            ("api:docs/gone.md",): "shop/api has no such file",
+            ("api:../web/plan.md",): "from the repository's root",
+            ("nowhere:plan.md",): "knows no repository",
+            (str(tmp_path / "logo.md"), "--repository", "api"): "not in UTF-8",
+            (str(tmp_path / "large.md"), "--repository", "api"): "larger than 1,000,000 bytes",
+            (str(tmp_path / "large.md"),): "add --repository",
+        }
+        for arguments, words in refusals.items():
+            code, said = await it.split(*arguments, "--yes")
+            assert (code, words in said) == (1, True), said
+        assert not it.store.issues
+
+
+@long
+async def test_an_outsiders_copy_of_the_mark_does_not_make_the_files_issue(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.ChangeVisibility, Visibility.PUBLIC)
+        await it.act(acts.WriteFile, "plan.md", PLAN)
+        await it.split("api:plan.md", "--yes")
+        (first,) = it.list_own_issues()
+        await it.act(acts.OpenIssue, first.title, first.body, by="stranger")
+        await it.act(acts.DeleteIssue, 1)
+
+        code, said = await it.split("api:plan.md", "--yes")
+
+        assert (code, "shop/api#3 is the file's master issue" in said) == (0, True), said
+
+
+@long
+async def test_a_line_that_names_an_issue_with_its_repository_has_that_work(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.OpenIssue, "Sell cards", "", repo=RepoName(OWNER, "web"))
+        await it.act(acts.WriteFile, "plan.md", PLAN + "- [ ] shop/web#1\n")
+
+        code, said = await it.split("api:plan.md", "--yes")
+
+        assert (code, "N2" in said, "N3" in said) == (0, True, False), said
+        (link,) = it.stage.run.bot.state.links
+        assert link.source.number == 1
+
+
+@long
+async def test_after_a_restore_a_changed_file_updates_the_issue_that_the_backup_lacks(tmp_path):
+    data, backup, file = tmp_path / "data", tmp_path / "backup", tmp_path / "plan.md"
+    arguments = ["split", str(file), "--repository", "WAZAA", "--yes"]
+    async with sandbox(tmp_path) as life:
+        async with lived_in(life) as replica:
+            await settled(life, replica)
+        shutil.copytree(data, backup)
+        for text in (PLAN, f"{PLAN}- [ ] Print a voucher\n"):
+            shutil.rmtree(data)
+            shutil.copytree(backup, data)
+            file.write_text(text, "utf-8")
+            async with lived_in(life) as replica:
+                assert await asyncio.to_thread(main, arguments, life.environment) == 0
+                await settled(life, replica)
+
+    (master,) = (issue for issue in life.world.store.issues.values() if issue.title == "Gift cards")
+    assert "Print a voucher" in master.body

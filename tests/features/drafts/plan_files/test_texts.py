@@ -1,0 +1,129 @@
+"""From a file's text to that of its issue, and from one version to the next."""
+
+import pytest
+
+from bot.cli.plans.file_argument import name_file, names_file
+from bot.errors import Misconfigured, UserMistake
+from bot.features.drafts.plan_files.arguments import FileNamed
+from bot.features.drafts.plan_files.defusing import defuse
+from bot.features.drafts.plan_files.merging import describe_lines, merge
+from bot.features.drafts.plan_files.plan_text import build_plan_text
+from bot.features.drafts.plan_files.source_mark import SourceMark, read_mark, write_mark
+from bot.text.escape import fenced
+from bot.text.markdown.reader import read
+from bot.text.outline import read_outline
+from bot.text.relations import grammar
+
+PLAN = "# Cards\n\n- [ ] Store the cards\n- [x] Choose a format\n- [ ] Show the balance"
+
+
+@pytest.mark.parametrize(
+    ("written", "expected"),
+    [
+        ("Ask @ana and @shop/team.", "Ask `@ana` and `@shop/team`."),
+        ("- [ ] #2 It fits\n\n## Issue #1", "- [ ] №2 It fits\n\n## Issue №1"),
+        ("GH-3, \\#4, &#35;5, #6#7, _#888_", "`GH-3`, №4, №5, №6№7, _`#888`_"),
+        ("/ecos approve\n/ec\u200bos mute", "`/ecos` approve\n`/ecos` mute"),
+        ("> ~~@ana~~", "> ~~`@ana`~~"),
+        ("[^1]: @ana", "[^1]: `@ana`"),
+        ("A ` and @ana", "A \\` and `@ana`"),
+        ("`a`#222`b`", "`a`<!-- -->`#222`<!-- -->`b`"),
+        ("| ` | @a | ` |\n|-|-|-|", "| \\` | `@a` | \\` |\n|-|-|-|"),
+        ('<div title="#1">@ana</div>', '<div title="#1">@<!-- -->ana</div>'),
+        ("Do <!-- unseen -->this\n```\n@ana", "Do this\n```\n@ana\n```"),
+    ],
+)
+def test_a_files_text_notifies_links_and_commands_nothing(written, expected):
+    assert defuse(written) == expected
+
+
+def test_code_addresses_and_items_with_their_repository_stay():
+    text = "`@a #1`, a@b.fr, &#233;, [x](#2-y), https://x.test/@a#3, shop/web#4\n\n    @a"
+    assert defuse(text) == text
+
+
+def test_a_key_in_a_file_does_not_reach_its_issue():
+    key = "ghp_" + "aB3dE5fG7hJ9kL1mN2pQ4rS6tU8vW0xY1zC3"
+    assert key not in repr(build_plan_text("plan.md", f"# Use {key}\n\n- [ ] Revoke {key}"))
+
+
+def test_a_mark_counts_only_as_a_line_of_its_own():
+    mark = SourceMark("a" * 20, "b" * 20, describe_lines(PLAN))
+    line = write_mark(mark)
+    assert read_mark(f"Text\r\n\r\n{line}\r\n") == mark
+    assert read_mark(fenced(line)) is None
+    assert read_mark(defuse(f"Text\n\n{line}")) is None
+
+
+@pytest.mark.parametrize(
+    ("in_issue", "in_file", "expected"),
+    [
+        (("[ ] Store", "[x] Store"), ("Cards", "Gifts"), ("# Gifts", "[x] Store")),
+        (("cards", "cards (web#3)"), ("[ ] Store", "[x] Store"), ("[x] Store the cards (web#3)",)),
+        (("cards", "cards (#3)"), ("the cards", "the gift cards"), ("the gift cards (#3)",)),
+        (("balance", "balance\nA note"), ("[x] Choose", "[ ] Choose"), ("[ ] Choose", "A note")),
+        (("the balance", "the rest"), ("the balance", "a sum"), ("Show a sum", "Show the rest")),
+    ],
+)
+def test_a_merge_has_the_changes_of_both_sides(in_issue, in_file, expected):
+    merged = merge(describe_lines(PLAN), PLAN.replace(*in_issue), PLAN.replace(*in_file))
+    assert all(words in merged for words in expected), merged
+    assert merged.count("Store") == 1
+
+
+def test_a_line_that_one_side_removed_stays_away():
+    in_issue = PLAN.replace("- [ ] Store the cards\n", "")
+    in_file = PLAN.replace("- [ ] Show the balance", "- [ ] Print")
+    merged = merge(describe_lines(PLAN), in_issue, in_file)
+    assert merged == "# Cards\n\n- [x] Choose a format\n- [ ] Print"
+
+
+def test_of_a_long_file_the_issue_has_the_outline():
+    prose = "Many words about it. " * 1_200
+    phases = "".join(f"## Phase {nth}\n\n{prose}\n\n- [ ] Task {nth}\n\n" for nth in (1, 2, 3))
+    text = f"---\nstatus: draft\n---\n# Cards\n\n{phases}## Dépendances\n\n- EPIC-02\n"
+
+    plan = build_plan_text("plan.md", text)
+
+    assert (plan.title, plan.is_outline, plan.is_cut) == ("Cards", True, False)
+    assert plan.text.startswith("---\nstatus: draft\n---\n")
+    assert plan.text.endswith("## Phase 3\n\n- [ ] Task 3\n\n## Dépendances\n\n- EPIC-02")
+
+
+def test_a_files_own_numbers_order_its_tasks_and_no_items():
+    text = "## Tasks\n\n- [ ] #1 Base\n- [ ] #2 Screen (depends on #1)"
+    found = read_outline(read(build_plan_text("plan.md", text).text), grammar())
+    assert [(ordering.earlier, ordering.later) for ordering in found.order] == [((0,), (1,))]
+
+
+@pytest.mark.parametrize(
+    ("argument", "expected"),
+    [
+        ("api:docs/a b.md", FileNamed("docs/a b.md", "api")),
+        ("acme/api:.kiro\\tasks.md", FileNamed(".kiro/tasks.md", "acme/api")),
+        ("c:plan.md", FileNamed("plan.md", "c")),
+        (
+            "https://github.com/acme/api/blob/a/b/%C3%A9.md#L2",
+            FileNamed("a/b/é.md", "acme/api", has_ref=True),
+        ),
+    ],
+)
+def test_the_forms_of_a_file_in_a_repository(argument, expected):
+    assert names_file(argument)
+    assert name_file(argument, None, "github.com") == expected
+
+
+@pytest.mark.parametrize("argument", ["C:\\plans\\x.md", "c:/plans/x.md", "\\\\nas\\plans\\x.md"])
+def test_a_path_of_windows_is_a_local_file(argument):
+    with pytest.raises(UserMistake, match="add --repository"):
+        name_file(argument, None, "github.com")
+
+
+@pytest.mark.parametrize("item", ["api#1", "12", "--issue", "https://github.com/a/b/issues/1#top"])
+def test_an_item_is_no_file(item):
+    assert not names_file(item)
+
+
+def test_an_address_on_another_host_is_refused():
+    with pytest.raises(Misconfigured, match=r"not on github\.com"):
+        name_file("https://github.com.example.test/acme/api/blob/main/a.md", None, "github.com")
