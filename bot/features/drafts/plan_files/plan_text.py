@@ -1,5 +1,6 @@
 """Turns the text of a plan file into the title and text of its master issue, or refuses it. Pure."""
 
+import re
 from pathlib import PurePosixPath
 
 from bot.errors import UserMistake
@@ -7,6 +8,7 @@ from bot.features.drafts.plan_files.arguments import PlanText
 from bot.features.drafts.plan_files.defusing import defuse
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits, keep_outline
 from bot.github.writes.marker import digest
+from bot.text.hidden import without_escapes
 from bot.text.markdown.document import Block
 from bot.text.markdown.lists import find_heading_level, show_piece
 from bot.text.markdown.reader import read
@@ -16,11 +18,16 @@ from bot.text.plan.header import is_plan
 from bot.text.secrets import Secrets
 
 TITLE_LIMIT = 200
+_MARKS = re.compile(
+    r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE
+)
+"""Those that begin a heading or an entry. A French keyboard easily puts a no-break space there, which voids them."""
 
 
 def build_plan_text(path: str, content: str) -> PlanText:
     """``path`` has slashes, and ``content`` line feeds. Raises UserMistake if it is no plan."""
-    content = Secrets().mask(content)
+    content = Secrets().mask(without_escapes(content))
+    content = _MARKS.sub(lambda marks: marks[0].replace("\xa0", " "), content)
     text = defuse(content)
     version = digest(text)
     is_outline = not fits(text)

@@ -47,6 +47,13 @@ def test_a_key_in_a_file_does_not_reach_its_issue():
     assert key not in repr(build_plan_text("plan.md", f"# Use {key}\n\n- [ ] Revoke {key}"))
 
 
+@pytest.mark.parametrize(
+    "saved", [PLAN.replace("# ", "#\xa0").replace("- [", "-\xa0["), f"\x1b[1m{PLAN}\x1b[0m"]
+)
+def test_no_break_spaces_and_colour_codes_change_nothing(saved):
+    assert build_plan_text("plan.md", saved) == build_plan_text("plan.md", PLAN)
+
+
 def test_a_mark_counts_only_as_a_line_of_its_own():
     mark = SourceMark("a" * 20, "b" * 20, describe_lines(PLAN))
     line = write_mark(mark)
