@@ -23,6 +23,8 @@ _ROW = 1_000
 """The level of a table's row."""
 _BOLD_WITH_REMARK = re.compile(r"\*\*[^*]{1,120}\*\* (?:\(|[—–-] )")
 """The start of "**Wave 2** (after wave 1)"."""
+_OWN_ISSUE = re.compile(r"\b(?:l['’])?(?:issue|ticket) (?=row [0-9])", re.IGNORECASE)
+"""The word before a number that means a section of the plan."""
 
 
 @dataclass(slots=True, eq=False)
@@ -145,4 +147,5 @@ class Sections:
             prefix = "row " if mention.start in self._row_numbers else f"{repository}#"
             if seen.end <= LONGEST:
                 letters[seen.begin : seen.end] = [f"{prefix}{mention.number}"]
-        return spell_out_ids(" ".join(unaccented("".join(letters)).split()))[:LONGEST]
+        words = " ".join(unaccented("".join(letters)).split())
+        return spell_out_ids(_OWN_ISSUE.sub("", words))[:LONGEST]

@@ -4,7 +4,6 @@ import re
 from collections.abc import Sequence
 
 from bot.text.markdown.document import Line
-from bot.text.markdown.lists import show_line
 from bot.text.plan.places import Cell
 from bot.text.plan_table import is_dependency_column
 from bot.text.relations import folded
@@ -38,7 +37,7 @@ def is_dependency_cell(cell: Cell) -> bool:
     return cell.header is not None and is_dependency_column(cell.header)
 
 
-def choose_title_cells(cells: Sequence[Cell], source: str) -> list[Cell]:
+def choose_title_cells(cells: Sequence[Cell]) -> list[Cell]:
     """Choose the cells that name a row: its id if it has one, and the words that say what to do."""
     usable = [
         cell
@@ -47,15 +46,14 @@ def choose_title_cells(cells: Sequence[Cell], source: str) -> list[Cell]:
             is_dependency_cell(cell) or find_cell([cell], STATUS) or find_cell([cell], REPOSITORY)
         )
     ]
-    worded = [cell for cell in usable if not _LABEL.fullmatch(show_line(cell.line, source))]
+    worded = [cell for cell in usable if not _LABEL.fullmatch(cell.words)]
     if not worded:
         return usable[:1] or [cells[0]]
     candidates = (find_cell(worded, kind) for kind in (TITLE, WORK, THING, DESCRIPTION))
     chosen = [next(filter(None, candidates), worded[0])]
-    if " " not in show_line(chosen[0].line, source):  # "Create", or the name of a file
+    if " " not in chosen[0].words:  # "Create", or the name of a file
         others = [cell for cell in worded if cell is not chosen[0]]
         candidates = (find_cell(others, kind) for kind in (THING, DESCRIPTION))
         chosen += [*filter(None, candidates)][:1]
-    first_words = show_line(usable[0].line, source)
-    has_id = usable[0] not in worded and re.search(r"[^\W\d].*[0-9]", first_words)
+    has_id = usable[0] not in worded and re.search(r"[^\W\d].*[0-9]|[0-9]\.[0-9]", usable[0].words)
     return [usable[0], *chosen] if has_id else chosen

@@ -21,7 +21,7 @@ _WAITS = re.compile(
 )
 _PLAN_NAME = re.compile(
     r"(?<![\w./-])(?:(?P<repository>[\w./-]{1,100}) )??"
-    r"(?P<name>[\w./-]{1,200}\.md\b|(?:[A-Z]{2,12}|task)(?:-[A-Z][A-Z0-9_]*)*-[0-9]+(?:\.[0-9]+)*(?:-\w+)*(?:\.md)?"
+    r"(?P<name>[\w./-]{1,200}\.md\b|(?:[A-Z]{1,12}|task)(?:-[A-Z][A-Z0-9_]*)*-[0-9]+(?:\.[0-9]+)*(?:-\w+)*(?:\.md)?"
     r"|(?:PRD|EPIC|INTENT|MOC)(?:-[A-Z0-9_]+)+)(?![\w-])"
 )
 _NO_PLAN = re.compile(r"(?:ADR|UTF|ISO|SHA|RFC|AES|CVE|PEP|TLS|HTTP|GPT|README)\b", re.IGNORECASE)

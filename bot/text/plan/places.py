@@ -6,9 +6,9 @@ from itertools import groupby
 
 from bot.text.headings import Topic
 from bot.text.markdown.document import Block, Document, Line
-from bot.text.markdown.lists import find_heading_level, find_marker, is_introduction
+from bot.text.markdown.lists import find_heading_level, find_marker, is_introduction, show_line
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.topics import LABEL, Topics
+from bot.text.plan.topics import LABEL, Topics, introduces_criteria
 from bot.text.sentences.tables import column_of, tables_of
 
 
@@ -16,6 +16,8 @@ from bot.text.sentences.tables import column_of, tables_of
 class Cell:
     header: Line | None
     line: Line
+    words: str
+    """What a reader sees of it, with its code."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -86,13 +88,18 @@ class _Walk:
         is_in_list = bool(self._open) and self._open[-1].is_listed
         if not is_in_list and is_introduction(line, self._source):
             return self._begin(line, LABEL)
+        if is_in_list and introduces_criteria(line, self._source):
+            self._topics.enter(LABEL + line.depth, line)
         return Place(line, self._topics.current, tuple(self._open))
 
     def place_rows(self, table: Sequence[Sequence[Line]]) -> Iterator[Place]:
         self._close(LABEL + table[0][0].depth + 1)
         header = {column_of(cell, self._source): cell for cell in table[0]}
         for row in table[1:]:
-            cells = [Cell(header.get(column_of(cell, self._source)), cell) for cell in row]
+            cells = [
+                Cell(header.get(column_of(cell, self._source)), cell, show_line(cell, self._source))
+                for cell in row
+            ]
             place = Place(row[0], self._topics.current, tuple(self._open))
             yield replace(place, header=table[0], cells=cells)
 
@@ -100,9 +107,11 @@ class _Walk:
         self, line: Line, level: int, number: str | None = None, box: str | None = None
     ) -> Place:
         self._close(level)
-        if level <= LABEL or (not box and is_introduction(line, self._source)):
+        if level <= LABEL:
             self._topics.enter(level, line)
         place = Place(line, self._topics.current, tuple(self._open), level, number or "", bool(box))
+        if place.is_listed and not box and is_introduction(line, self._source):
+            self._topics.enter(level, line)
         self._open.append(place)
         return place
 

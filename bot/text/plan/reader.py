@@ -30,7 +30,7 @@ from bot.text.plan.nesting import (
 from bot.text.plan.numbering import TASK_ID, find_section_numbers
 from bot.text.plan.places import list_body_lines, place_lines
 from bot.text.plan.steps import DONE_STATUS, Steps, find_steps, is_one_task
-from bot.text.plan.topics import LABEL, PLAIN, Topics
+from bot.text.plan.topics import LABEL, PLAIN, Topics, introduces_criteria
 from bot.text.plan_table import is_tracking_table, table_rows
 from bot.text.relations import Grammar
 from bot.text.roles import Named, Role, find_alternatives, is_statement, roles
@@ -163,6 +163,9 @@ class OutlineReader:
             self._note_step(self._add(EntryKind.TASK, [line], named))
         elif self.open and self._belongs_above(line, named, marker):
             self._more(self.open[-1][1], line, named, nested=marker is not None)
+            self.topics.leave(LABEL + line.depth + (marker is None))
+            if introduces_criteria(line, self.source):
+                self.topics.enter(LABEL + line.depth, line)
         elif marker:
             self.topics.leave(LABEL + line.depth)
             if marker["box"] and self._is_criterion(line, named):
@@ -209,7 +212,7 @@ class OutlineReader:
         """Whether a line inside an entry continues it instead of being a new entry."""
         if marker is None or is_statement(line, self.source, self.grammar):
             return True
-        if marker["box"]:
+        if marker["box"] or line.start in self.steps.work:
             return False
         only_cites = bool(named) and not _standing(named, prose=False)
         return only_cites or self.entries[self.open[-1][1]].ticked is not None

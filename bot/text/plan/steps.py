@@ -7,6 +7,7 @@ plan has no clearer way to list its work, since elsewhere they explain it.
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 
 from bot.text.headings import LONGEST, Topic, topic_of
 from bot.text.plan import columns
@@ -34,7 +35,8 @@ _DROPPED_STATUS = re.compile(
 )
 _OF_STEPS = re.compile(
     r"\b(?:plan|planning|roadmap|backlog|steps|milestones|deliverables?|epics|breakdown|implementation"
-    r"|etapes|livrables?|feuille de route|chantiers?|jalons|mise en (?:oeuvre|place)|actions)\b"
+    r"|etapes|livrables?|feuille de route|chantiers?|jalons"
+    r"|sous composants|sub ?components|mise en (?:oeuvre|place)|actions)\b"
 )
 _NOT_OF_STEPS = re.compile(
     r"\b(?:goals?|objectives?|objectifs?|roll ?back|retour arriere|architecture|principe?l?e?s|decisions?"
@@ -45,6 +47,7 @@ _TASK_HEADING = re.compile(
     r"\W*(?:[0-9][0-9.]* )?(?:task|t[âa]che|step|[ée]tape|issue|ticket|livrable) #?[0-9]",
     re.IGNORECASE,
 )
+_PLAN_FILE = re.compile(r"(?:\b(?:PRD|EPIC|INTENT|MOC)\b|\b(?:tasks|plan))\S*\.md\b", re.IGNORECASE)
 _ID = re.compile(r"\b(?:[A-Z]{1,6}-?[0-9]+|[0-9]+\.[0-9]+)\b")
 _ID_REACH = 20
 """A task has its own id within so many code points."""
@@ -69,10 +72,12 @@ def find_steps(places: Sequence[Place]) -> Steps:
     ids = {word for place in boxes for word in _ID.findall(place.line.text[:_ID_REACH])}
     steps += (place for place in places if _is_row_of_work(place) and place.line.text not in ids)
     steps += _choose_plain_steps(places, [*boxes, *steps])
-    detailed = {_read_phase(title) for place in (*boxes, *steps) for title in place.titles}
+    detailed = {read_phase_name(title) for place in (*boxes, *steps) for title in place.titles}
     # A table or list of the phases only sums up the sections that have their work.
     steps = [
-        place for place in steps if not _read_phase(place) or _read_phase(place) not in detailed
+        place
+        for place in steps
+        if not read_phase_name(place) or read_phase_name(place) not in detailed
     ]
     return Steps(
         work={place.line.start: _is_finished(place) for place in steps},
@@ -102,7 +107,11 @@ def may_have_steps(source: str) -> bool:
 def _find_marked(places: Sequence[Place]) -> list[Place]:
     """Find the lines with a box drawn by hand. ✅ is one only beside open ones, since it also adorns lists."""
     lines = [place for place in places if not (place.cells or place.is_heading or place.has_box)]
-    lines = [place for place in lines if not any(outer.has_box for outer in place.above)]
+    lines = [
+        place
+        for place in lines
+        if place.line.text.startswith("[") or not any(outer.has_box for outer in place.above)
+    ]
     with_open_marks = {_find_title(place) for place in lines if _OPEN_MARK.match(place.line.text)}
     return [
         place
@@ -125,20 +134,25 @@ def _choose_plain_steps(places: Sequence[Place], work: Sequence[Place]) -> list[
             place
             for place in numbered
             if _find_title(place) in beside_marks
-            or any(_read_phase(title) and title not in filled for title in place.titles[:2])
+            or any(read_phase_name(title) and title not in filled for title in place.titles[:2])
         ]
     if numbered:
         filled = {outer for place in numbered for outer in place.above}
         return numbered + [
             place
             for place in entries
-            if any(_read_phase(title) and title not in filled for title in place.titles[:1])
+            if any(read_phase_name(title) and title not in filled for title in place.titles[:1])
         ]
-    headings = [place for place in places if place.is_heading and place.topic not in _NO_WORK]
+    headings = [
+        place
+        for place in places
+        if place.is_heading
+        and not any(title.topic in _NO_WORK for title in place.titles[:1] if title.level > 1)
+    ]
     tasks = [place for place in headings if _TASK_HEADING.match(place.line.text)]
     if len(tasks) > 1:
         return tasks
-    phases = [place for place in headings if _read_phase(place)]
+    phases = [place for place in headings if read_phase_name(place)]
     return entries or (phases if len(phases) > 1 else [])
 
 
@@ -153,17 +167,22 @@ def _lists_steps(place: Place) -> bool:
     if place.topic in _NO_WORK:
         return False
     for distance, title in enumerate(place.titles):
-        words = folded(title.line.text[:LONGEST])
-        topic = topic_of(title.line.text)
-        if topic in _NO_WORK or (distance and title.level == 1 and not _read_phase(title)):
+        if distance and title.level == 1 and not read_phase_name(title):
             return False
-        if topic is Topic.WORK:
-            return True
-        if _NOT_OF_STEPS.search(words):
-            return False
-        if _OF_STEPS.search(words):
-            return True
+        if (verdict := _announces_steps(title.line.text[:LONGEST])) is not None:
+            return verdict
     return False
+
+
+@lru_cache(maxsize=64)
+def _announces_steps(title: str) -> bool | None:
+    """``None`` if the ``title`` does not say."""
+    topic = topic_of(title)
+    if topic is Topic.WORK:
+        return True
+    if topic in _NO_WORK or _NOT_OF_STEPS.search(folded(title)):
+        return False
+    return True if _OF_STEPS.search(folded(title)) else None
 
 
 def _is_row_of_work(place: Place) -> bool:
@@ -183,9 +202,9 @@ def _is_row_of_work(place: Place) -> bool:
         return is_tracked or names_work or columns.has_column(header, columns.THING)
     title = _find_title(place)
     words = folded(title.line.text[:LONGEST]) if title else ""
-    lists_plans = re.search(r"\.md\b", place.line.text) or any(
-        anchor.href.endswith(".md") for cell in place.cells for anchor in cell.line.anchors
-    )
+    targets = [cell.words for cell in place.cells[:2]]
+    targets += (anchor.href for cell in place.cells for anchor in cell.line.anchors)
+    lists_plans = any(_PLAN_FILE.search(target) for target in targets)
     return is_tracked and bool(names_work or lists_plans) and not _NOT_OF_STEPS.search(words)
 
 
@@ -199,7 +218,7 @@ def _is_finished(place: Place) -> bool:
             return bool(_DONE_MARK.match(line.text))
         if _ENDS_DONE.search(line.text):
             return True
-    phases = (title.line.text for title in place.titles if _read_phase(title))
+    phases = (title.line.text for title in place.titles if read_phase_name(title))
     return any(_DONE_MARK.match(phase) or _ENDS_DONE.search(phase) for phase in phases)
 
 
@@ -207,7 +226,7 @@ def _find_title(place: Place) -> Place | None:
     return next(iter(place.titles), None)
 
 
-def _read_phase(place: Place) -> str:
+def read_phase_name(place: Place) -> str:
     """Read the name of the phase that ``place`` begins with, also from a column Phase; empty if there is none."""
     words = place.line.text
     if place.cells and place.cells[0].header and words[:1].isdecimal():

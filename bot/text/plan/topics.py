@@ -6,6 +6,7 @@ from bot.text import headings
 from bot.text.entries import Counts
 from bot.text.headings import Topic, topic_of
 from bot.text.markdown.document import Line
+from bot.text.markdown.lists import is_introduction
 from bot.text.markdown.reader import LENGTH_LIMIT
 
 LABEL = 7
@@ -18,6 +19,10 @@ PLAIN = {
     Topic.STUCK: Counts.IN_MASTERS,
 }
 _WEAKER_THAN_WORK = (Topic.PLAN, Topic.MAYBE_WORK, Topic.SCOPE)
+
+
+def introduces_criteria(line: Line, source: str) -> bool:
+    return is_introduction(line, source) and topic_of(line.text) is Topic.CRITERIA
 
 
 class Topics:

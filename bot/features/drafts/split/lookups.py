@@ -50,7 +50,8 @@ from bot.text.relations import grammar
 from bot.text.section import without_sections
 from bot.text.tfidf import BODY, Index, terms
 from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
-from bot.work.plan import is_pull, progress
+from bot.work.listing import read_listing
+from bot.work.plan import is_pull
 
 MOST_QUESTIONS = 40
 """Of the tools, in one split."""
@@ -87,8 +88,14 @@ _ADVICE = {
 
 def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
     """The unticked entries of a plan that have no work. An entry whose item was not found may have some."""
-    tasks = progress(item, audience.work).tasks
-    starts = {task.start for task in tasks if not task.ticked and not task.unresolved}
+    starts = {
+        entry.start
+        for entry in read_listing(
+            item, audience.work, as_master=True
+        ).entries  # A split tracks its plan.
+        if entry.ticked is False and not entry.unresolved
+        if not any(named in audience.work.state.items for named in entry.items)
+    }
     source = audience.words(ENTRIES.of(audience.state)[item].text) if starts else None
     entries = outline(read(source), grammar(), WORDS_LIMIT) if source else ()
     return [one for one in entries if one.start in starts]

@@ -86,7 +86,8 @@ def moves(before: str, after: str, starts: set[int]) -> Iterator[tuple[int, int]
 
 
 def _boxes(source: str) -> Sequence[Entry]:
-    return [one for one in outline(read(source), grammar(), WORDS_LIMIT) if one.ticked is not None]
+    entries = outline(read(source), grammar(), WORDS_LIMIT)
+    return [entry for entry in entries if entry.ticked is not None or entry.step]
 
 
 def _likeness(one: Entry, other: Entry) -> float:

@@ -1,22 +1,21 @@
 """Makes the text of a proposal: from a crew's answer, or else with one issue for each open line."""
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from bot.crews.brief import WORDS_LIMIT, Brief
+from bot.crews.brief import Brief
 from bot.crews.findings import counts
 from bot.crews.matching import alike
 from bot.crews.port import Finished
-from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
+from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
+from bot.features.drafts.split.by_lines import LineSplitter
 from bot.features.drafts.split.left_out import show_words, write_left_out
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.split.texts import TEXTS
-from bot.features.drafts.split.titles import title_of
 from bot.features.drafts.split.verify import (
-    MOST_NEEDS,
     Checked,
     Flaw,
     Problem,
@@ -32,14 +31,11 @@ from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, Engine
 from bot.state.feature_tables.plans import ENTRIES
-from bot.text.entries import EntryKind
 from bot.text.markdown.blocks import line_at
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
 from bot.text.plan.header import find_awaited_plans
-from bot.text.relations import grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
+from bot.work.listing import read_listing
 
 AROUND = "." * 2_000
 """Stands for the rest of the comment."""
@@ -83,7 +79,6 @@ class _Writer:
         self._brief, self._audience, self._say = brief, audience, TEXTS[audience.language]
         entries = ENTRIES.of(audience.state).get(brief.target)
         self._source = (audience.words(entries.text) if entries else None) or ""
-        self._outline = outline(read(self._source), grammar(), WORDS_LIMIT)
         starts = defaultdict[str, list[int]](list)
         for line in open_lines(brief.target, audience):
             starts[line.words].append(line.start)
@@ -93,9 +88,10 @@ class _Writer:
     def of_lines(self, signature: Markdown) -> Made:
         """A line whose words are like those of linked work comes last, and is not ticked."""
         similar = self._similar()
-        lines = sorted(self._starts, key=similar.__contains__)[:MOST_ISSUES]
-        keys = {self._starts[line]: f"N{nth}" for nth, line in enumerate(lines, start=1)}
-        issues = tuple(self._issue_for(line, keys) for line in lines)
+        lines = {start: line for line, start in self._starts.items()}
+        split = LineSplitter(self._brief.target, self._source, lines, self._audience).split(similar)
+        issues = split.issues
+        signature = Markdown("\n\n").join((signature, *split.remarks))
         brief = replace(self._brief, text=self._source)
         verified = verify(Proposal(issues, ()), brief, self._audience, by_model=False)
         doubts = {one.key: similar[one.lines[0]] for one in issues if one.lines[0] in similar}
@@ -110,34 +106,12 @@ class _Writer:
         items = {one.id: one.item for one in work}
         return {line: items[one] for line, one in alike(replace(self._brief, work=work))}
 
-    def _issue_for(self, line: FactId, keys: Mapping[int, str]) -> ProposedIssue:
-        """``keys``: by the starts of the proposed lines. A line waits for those that are nested in it.
-
-        Its title begins with the line that it is nested in; with its heading, if another line has the same words.
-        """
-        audience, plan, start = self._audience, self._brief.target, self._starts[line]
-        place, own = next(one for one in enumerate(self._outline) if one[1].start == start)
-        nested = [one.start for one in self._outline if one.under == place]
-        entries = audience.work.entries(plan)
-        steps = (item for one in entries if one.start in nested for item in one.items)
-        items = filter(audience.work.is_open, steps)
-        needs = (*filter(None, map(keys.get, nested)), *map(str, map(audience.short, items)))
-        above = None if own.under is None else self._outline[own.under]
-        if above and above.kind is not EntryKind.TASK:
-            above = above if Counter(self._words.values())[own.words] > 1 else None
-        body = self._say.line_body(
-            words=show_words(own.words), above=show_words(above.words) if above else ""
-        )
-        title, repository = title_of(own, above, self._source), str(audience.repository(plan.repo))
-        return ProposedIssue(
-            keys[start], repository, title, str(body), (), needs[:MOST_NEEDS], "", (line,)
-        )
-
     def _with_requirements(self, one: Checked) -> Checked:
         """It also waits for what its lines require."""
         audience, lines = self._audience, (*one.issue.lines, *one.skipped_lines)
         starts = {*map(self._starts.get, lines)}
-        entries = (it for it in audience.work.entries(self._brief.target) if it.start in starts)
+        listed = read_listing(self._brief.target, audience.work, as_master=True).entries
+        entries = (entry for entry in listed if entry.start in starts)
         more = sorted({item for entry in entries for item in entry.requires} - {*one.waits_for})
         issue = replace(one.issue, needs=(*one.issue.needs, *map(str, map(audience.short, more))))
         return replace(one, issue=issue, waits_for=(*one.waits_for, *more))

@@ -1,0 +1,197 @@
+"""Makes issues of a plan's open lines, without a model. Pure."""
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from bot.crews.brief import WORDS_LIMIT
+from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, ProposedIssue
+from bot.features.drafts.split.left_out import show_words
+from bot.features.drafts.split.line_order import LineOrder
+from bot.features.drafts.split.texts import TEXTS
+from bot.features.drafts.split.titles import title_of, write_inert
+from bot.features.drafts.split.verify import MOST_NEEDS, destinations, repository_named
+from bot.orchestrator.say.audience import Audience
+from bot.text.entries import Entry, EntryKind
+from bot.text.markdown.reader import read
+from bot.text.order.convention import find_phase, order_tasks
+from bot.text.outline import outline, read_outline
+from bot.text.plan.details import Details, Words
+from bot.text.plan.numbering import TAG, TASK_ID, find_section_numbers
+from bot.text.plan.places import list_body_lines, place_lines
+from bot.text.relations import grammar
+from bot.text.templates import Markdown
+from bot.vocabulary import FactId, IssueId, RepoId
+from bot.work.listing import read_listing
+
+_ABOUT_TESTS = re.compile(r"\btests?\b", re.IGNORECASE)
+
+
+@dataclass(frozen=True, slots=True)
+class LineIssues:
+    issues: tuple[ProposedIssue, ...]
+    remarks: tuple[Markdown, ...]
+    """What the person who approves should know about the plan."""
+
+
+class LineSplitter:
+    """``lines``: the open lines of ``plan`` by their starts in its description, ``source``."""
+
+    def __init__(
+        self, plan: IssueId, source: str, lines: Mapping[int, FactId], audience: Audience
+    ) -> None:
+        self._plan = plan
+        self._source = source
+        self._lines = lines
+        self._audience = audience
+        self._say = TEXTS[audience.language]
+        document = read(source)
+        self._entries = outline(document, grammar(), WORDS_LIMIT)
+        self._entry_at = {entry.start: entry for entry in self._entries}
+        body_lines = list_body_lines(document)
+        self._section_numbers = find_section_numbers(body_lines)
+        places = place_lines(body_lines, source)
+        self._place_at = {place.line.start: place for place in places}
+        self._details = Details(self._entries, places, source)
+        self._order = order_tasks(read_outline(document, grammar()), places)
+        for entry in self._entries:  # A line waits for those that are nested in it.
+            if entry.under is not None and entry.is_work:
+                self._order.stated[self._entries[entry.under].start].add(entry.start)
+        self._destinations = set(destinations(plan, audience))
+        self._titles = Counter(self._read_home(self._entry_at[start]) for start in lines)
+
+    def split(self, doubtful: Collection[FactId]) -> LineIssues:
+        """Make the first issues that can be done. The ``doubtful`` lines come last."""
+        groups = self._group_lines()
+        groups.sort(key=lambda group: self._lines[group[0]] in doubtful)
+        order = LineOrder(groups, self._order, self._find_open_items())
+        chosen = order.choose_first(MOST_ISSUES)
+        keys = {group: f"N{nth}" for nth, group in enumerate(chosen, start=1)}
+        issues = []
+        for group in chosen:
+            needs = [keys[other] for other in order.list_groups_before(group) if other in keys]
+            needs += (str(self._audience.short(item)) for item in order.list_items_before(group))
+            issues.append(self._make_issue(keys[group], group, needs))
+        return LineIssues(tuple(issues), tuple(self._list_remarks(keys)))
+
+    def _group_lines(self) -> list[tuple[int, ...]]:
+        """Each line is an issue. But a story with a task for its tests is one: alone, those could not pass."""
+        stories = defaultdict[object, list[int]](list)
+        for start in self._lines:
+            entry = self._entry_at[start]
+            story = next((tag["story"] for tag in TAG.finditer(entry.words) if tag["story"]), None)
+            place = self._place_at.get(start)
+            key = (story, place and find_phase(place), self._read_home(entry)[0])
+            stories[key if story else start].append(start)
+        groups: list[tuple[int, ...]] = []
+        for starts in stories.values():
+            if any(_ABOUT_TESTS.search(self._entry_at[start].words) for start in starts):
+                groups.append(tuple(starts))
+            else:
+                groups += ((start,) for start in starts)
+        return sorted(groups)
+
+    def _find_open_items(self) -> dict[int, list[IssueId]]:
+        work = self._audience.work
+        entries = read_listing(self._plan, work, as_master=True).entries
+        return {entry.start: [*filter(work.is_open, entry.items)] for entry in entries}
+
+    def _read_home(self, entry: Entry) -> tuple[RepoId, str]:
+        """Read the repository of a line, and the words of its title."""
+        for home in self._details.list_homes(entry):
+            repo = repository_named(home.name, self._audience)
+            if repo is not None and repo in self._destinations:
+                return repo, home.title.words
+        return self._plan.repo, self._details.read_title(entry).words
+
+    def _make_issue(self, key: str, group: Sequence[int], needs: Sequence[str]) -> ProposedIssue:
+        entries = [self._entry_at[start] for start in group]
+        repo, _ = self._read_home(entries[0])
+        return ProposedIssue(
+            key=key,
+            repository=str(self._audience.repository(repo)),
+            title=self._write_title(entries),
+            body=self._write_body(entries),
+            skills=(),
+            needs=tuple(needs[:MOST_NEEDS]),
+            quote="",
+            lines=tuple(self._lines[start] for start in group),
+        )
+
+    def _write_title(self, entries: Sequence[Entry]) -> str:
+        """It begins with the line that it is nested in; with its heading, if another line has the same words."""
+        first = entries[0]
+        home = self._read_home(first)
+        place = self._place_at.get(first.start)
+        phase = find_phase(place) if place else None
+        if len(entries) > 1 and phase and phase.line.start in self._entry_at:
+            heading = self._entry_at[phase.line.start]
+            story = re.sub(r"^[^:]*: | \(Priorit[^)]*\).*", "", heading.words)
+            return title_of(Words(story, heading.start, heading.end), None, self._source)
+        may_cite = home[0] == self._plan.repo and not self._section_numbers
+        above = self._find_above(first)
+        is_told_apart = above and above.kind is EntryKind.TASK and not TASK_ID.match(first.words)
+        prefix = (
+            self._details.read_title(above)
+            if above and (is_told_apart or self._titles[home] > 1)
+            else None
+        )
+        return title_of(
+            Words(home[1], first.start, first.end), prefix, self._source, may_cite=may_cite
+        )
+
+    def _find_above(self, entry: Entry) -> Entry | None:
+        return None if entry.under is None else self._entries[entry.under]
+
+    def _write_body(self, entries: Sequence[Entry]) -> str:
+        """Write the lines with their details, then their criteria, then what they share with other lines."""
+        first = entries[0]
+        above = self._find_above(first)
+        under = show_words(above.words) if above else ""
+        rows: list[str] = []
+        if len(entries) == 1:
+            rows.append(
+                self._say.line_body(
+                    words=show_words(self._details.read_title(first).words), above=under
+                )
+            )
+            rows += self._write_list("", self._details.list_details(first))
+        else:
+            rows += self._say.lines_body(above=under), ""
+            for entry in entries:
+                rows.append(f"- {write_inert(self._details.read_title(entry), self._source)}")
+                rows += (
+                    f"  - {write_inert(line, self._source)}"
+                    for line in self._details.list_details(entry)
+                )
+        own = [line for entry in entries for line in self._details.list_criteria(entry)[0]]
+        rows += self._write_list(self._say.own_criteria(), own)
+        rows += self._write_list(self._say.shared_context(), self._details.list_context(first))
+        rows += self._write_list(self._say.shared_criteria(), self._details.list_criteria(first)[1])
+        return _fit(rows, self._say.rest_in_plan())
+
+    def _write_list(self, label: str, lines: Sequence[Words]) -> list[str]:
+        if not lines:
+            return []
+        rows = [f"- {write_inert(line, self._source)}" for line in lines]
+        return [f"\n{label}\n\n{rows[0]}" if label else f"\n{rows[0]}", *rows[1:]]
+
+    def _list_remarks(self, keys: Mapping[tuple[int, ...], str]) -> Iterator[Markdown]:
+        for group, key in keys.items():
+            if phase := self._order.missing.get(group[0]):
+                yield self._say.missing_phase(key=key, phase=show_words(phase))
+        criteria = [entry for entry in self._entries if entry.criterion]
+        if criteria and all(entry.ticked for entry in criteria):
+            yield self._say.criteria_all_ticked()
+
+
+def _fit(rows: Sequence[str], ending: str) -> str:
+    """Join as many ``rows`` as fit into a body. If any is left out, ``ending`` says so."""
+    body = "\n".join(rows)
+    if len(body) <= BODY_LIMIT:
+        return body
+    kept = list(rows)
+    while len(body := "\n".join((*kept, "", ending))) > BODY_LIMIT:
+        kept.pop()
+    return body

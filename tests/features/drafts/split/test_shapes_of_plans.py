@@ -1,0 +1,166 @@
+"""What a split without a model makes of plans in the shapes that people keep in files."""
+
+import pytest
+
+from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES
+from bot.features.drafts.split import comment
+from tests.features.drafts.split.test_split import HERE, World, proposed
+
+long = pytest.mark.long
+
+TABLES = """---
+status: draft
+---
+# PRD - Factures
+
+## 1. Etat actuel
+| Element | Fichier | Statut |
+|---|---|---|
+| Clients | `clients.py` | ✅ |
+
+## 2. Plan d'implementation
+### Phase 1 : Socle
+| Action | Remarque | Dépendance |
+|---|---|---|
+| Créer `factures/numero.py` | sans trou, dit @anna | Aucune |
+| FLUENCE : Bouton d'impression | voir #29 | `numero.py` |
+
+### Phase 3
+| Action | Dépendance |
+|---|---|
+| Retirer les devis | Phase 2 |
+
+## 3. Regles d'acceptation
+- [ ] Relu par le comptable
+
+## 4. Proof-of-Life
+- [ ] 2026-01-01 -- Première facture
+"""
+
+TAGGED = """## Phase 1: Setup
+- [x] T001 Add the package
+- [ ] T002 [P] Define a coupon
+- [ ] T003 [P] Add its table
+## Phase 2: User Story 1 - Redeem a coupon (Priority: P1)
+- [ ] T004 [US1] Write a failing test
+- [ ] T005 [US1] Lower the total (depends on T002)
+## Phase 3: User Story 2 - List coupons
+- [ ] T006 [US2] Sort them by date
+## Phase 4: Polish
+- [ ] T007 [P] Describe coupons
+"""
+
+
+def read_issues(world):
+    return comment.read(world.said(HERE)[-1]).issues
+
+
+def read_needs(world):
+    issues = read_issues(world)
+    titles = {issue.key: issue.title for issue in issues}
+    return {issue.title: [titles.get(need, need) for need in issue.needs] for issue in issues}
+
+
+def test_rows_become_issues_with_their_details_and_stay_one_piece_each():
+    world = proposed(TABLES)
+    first, second, third = read_issues(world)
+
+    assert (first.title, first.needs) == ("Créer `factures/numero.py`", ())
+    assert (second.title, second.repository) == ("Bouton d'impression", "FLUENCE")
+    assert (second.needs, third.needs) == (("N1",), ("N2",))
+    assert "- Remarque: sans trou, dit anna" in first.body
+    assert "- Remarque: voir `#29`" in second.body
+    assert first.body.endswith("- Relu par le comptable")
+    assert "N3 waits for `Phase 2`, which the plan does not have" in world.said(HERE)[-1]
+    assert world.counts() == (3, 3)
+    world.tell("/ecos approve")
+    assert world.counts() == (3, 0)
+    world.rewrite("anna", HERE, TABLES.replace("# PRD - ", "# PRD-004 - "))
+    world.flow()
+    assert world.counts() == (3, 0)
+
+
+@long
+def test_phases_and_tags_give_the_order_and_a_story_keeps_its_tests():
+    first_phase = ["T002 Define a coupon", "T003 Add its table"]
+    stories = ["User Story 1 - Redeem a coupon", "T006 Sort them by date"]
+
+    assert read_needs(proposed(TAGGED)) == {
+        **{title: [] for title in first_phase},
+        **dict.fromkeys(stories, first_phase),
+        "T007 Describe coupons": stories,
+    }
+
+
+@long
+@pytest.mark.parametrize(
+    ("plan", "needs"),
+    [
+        (
+            "- [ ] 1. Store\n- [x] 1.1 Table\n- [ ] 1.2 Query\n- [ ]* 1.3 Fuzz\n- [ ] 2. Show",
+            {"1.2 Query": [], "2. Show": ["1.2 Query"]},
+        ),
+        ("## Étapes\n1. ⬜ Lire\n2. ✅ Trier\n3. ⬜ Écrire", {"Lire": [], "Écrire": ["Lire"]}),
+        (
+            "- [ ] T001 Read\n- [ ] T002 Sort\n- [ ] T003 Write (depends on T001)",
+            {"T001 Read": [], "T002 Sort": [], "T003 Write (depends on T001)": ["T001 Read"]},
+        ),
+        (
+            "## Phase 1\n- [ ] Read\n## Phase 2 (in parallel)\n- [ ] Sort\n## Phase 3\n- [ ] Write",
+            {"Read": [], "Sort": [], "Write": ["Read", "Sort"]},
+        ),
+        (
+            "## Phase 1\n- [ ] Read\n## Phase 2\n- [ ] Sort\n## Phase 3 (after phase 1)\n- [ ] Write",
+            {"Read": [], "Sort": ["Read"], "Write": ["Read"]},
+        ),
+        ("## Phase 1\n- [ ] FLUENCE#20\n## Phase 2\n- [ ] Sort", {"Sort": ["FLUENCE#20"]}),
+        ("## Tasks\n- nowhere: Sort\n- [FLUENCE] Read", {"nowhere: Sort": [], "Read": []}),
+    ],
+)
+def test_order_of_other_shapes(plan, needs):
+    assert read_needs(proposed(plan)) == needs
+
+
+@long
+def test_second_split_waits_for_the_issues_of_the_first():
+    steps = "".join(f"{nth}. Move shelf {nth}\n" for nth in range(1, MOST_ISSUES + 2))
+    world = proposed(f"## Steps\n{steps}")
+    world.tell("/ecos approve")
+    world.tell("/ecos split")
+
+    last = world.filed()[-1]
+    assert read_needs(world) == {f"Move shelf {MOST_ISSUES + 1}": [f"WAZAA#{last.at.number}"]}
+
+
+@long
+def test_issue_that_is_no_master_yet_is_split_like_one():
+    world = World()
+    plan = world.open("anna", "WAZAA", "Shelves", "## Plan\n1. Measure\n2. Saw")
+    world.flow()
+
+    proposal = world.tell("/ecos split", where=plan)
+    assert [issue.title for issue in comment.read(proposal).issues] == ["Measure", "Saw"]
+
+
+@long
+def test_details_stay_text_and_fit_into_the_body():
+    details = ["Tell @anna, @a/b and `x`@c", r"\<img src=x> !\[a](b) &amp;lt;", "`/ecos` approve"]
+    details += ["Keep the shelves straight. " * 9] * 12
+    plan = "- [ ] Saw\n  Criteria:\n  - [ ] It is straight\n- [ ] Measure\n"
+    world = proposed(plan + "".join(f"  - {line}\n" for line in details))
+    saw, measure = read_issues(world)
+
+    assert saw.body.endswith("Acceptance criteria:\n\n- It is straight")
+    assert len(measure.body) <= BODY_LIMIT
+    assert measure.body.endswith("The plan has the rest.")
+    world.tell("/ecos approve")
+    assert len(world.filed()) == 2
+
+
+@long
+def test_steps_are_no_pieces_beside_issues_that_people_listed():
+    world = World()
+    world.rewrite("anna", HERE, "## Steps\n1. Measure\n2. Saw\n## Sub-issues\n- FLUENCE#20")
+    world.flow()
+
+    assert world.counts() == (1, 0)

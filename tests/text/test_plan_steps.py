@@ -1,0 +1,100 @@
+"""Work without checkboxes, and what a plan says of itself."""
+
+import pytest
+
+from bot.orchestrator.inputs.text_parsing import reading_of
+from bot.text.entries import Outline
+from bot.text.plan.header import find_awaited_plans, is_plan
+from bot.text.relations import grammar
+
+ONE_TASK = (
+    "---\nid: A-2\ntitle: Saw\nstatus: {}\ndependencies:\n  - A-1\nparent_task_id: A-9\n---\n"
+)
+
+
+def count(source):
+    """Count the pieces that are done, all pieces, and the criteria."""
+    outline = reading_of(source, grammar(), plan=True).outline or Outline()
+    pieces = [entry for entry in outline.entries if entry.step or entry.ticked is not None]
+    done = [entry for entry in pieces if entry.ticked or entry.finished]
+    return len(done), len(pieces), len(outline.criteria)
+
+
+@pytest.mark.parametrize(
+    ("source", "counts"),
+    [
+        ("## Phase 1\n| Action | Dépendance |\n|-|-|\n| Scier | Aucune |", (0, 1, 0)),
+        ("## Phase 1\n| Champ | Type |\n|-|-|\n| nom | texte |", (0, 0, 0)),
+        ("## Etat actuel\n| Fichier | Statut |\n|-|-|\n| a.py | ✅ |", (0, 0, 0)),
+        ("## Risques\n| Action | Statut |\n|-|-|\n| Verrou | ouvert |", (0, 0, 0)),
+        (
+            "## Livrables\n| Quoi | Statut |\n|-|-|\n| a | 🟢 Terminé |\n| b | Non terminé |\n| c | Annulé |",
+            (1, 2, 0),
+        ),
+        ("## Suite\n| Nom | Statut |\n|-|-|\n| `PRD-1-a.md` | completed |", (1, 1, 0)),
+        ("## Roadmap\n| Phase | Durée |\n|-|-|\n| 1 | 2 j |\n## Phase 1\n- [ ] Scier", (0, 1, 0)),
+        ("## Phase 1 (terminé)\n1. Lire\n## Phase 2\n1. ✅ Trier\n2. ⬜ Écrire", (2, 3, 0)),
+        ("## Étapes\n1. Ajouter les liens :\n   - en haut\n   - en bas\n2. Trier", (0, 2, 0)),
+        ("# Plan\n## Objectifs\n1. Aller vite\n## Plan de rollback\n1. Revenir", (0, 0, 0)),
+        ("## Tasks\n- [ ] Saw\n## Implementation\n1. Take the saw", (0, 1, 0)),
+        ("## Steps to reproduce\n1. Open it", (0, 0, 0)),
+        ("### Task 1: Saw\n- with care\n### Task 2: Add notes\nShort ones.", (0, 2, 0)),
+        ("## Criteres d'acceptation\n[x] Droit\n[ ] Lisse", (0, 0, 2)),
+        ("## Proof-of-Life\n- [x] 2026-01-01 -- Ouvert", (0, 0, 0)),
+        ("- [ ] Saw\n  - Acceptance criteria:\n    - [ ] Straight\n  - [ ] Sand", (0, 2, 1)),
+        ("- [ ] 1. Cut\n  - [x] 1.1 Mark\n  - [-] 1.2 Saw\n  - [ ]* 1.3 Sand", (1, 2, 0)),
+        ("## 1. Cut\n- [ ] 1.1 Saw\n## 2. Verification\n- [ ] 2.1 Measure", (0, 2, 0)),
+        ("## 1. Cut\n- [ ] 1.1 Saw\n## 2. Acceptance criteria\n- [ ] 2.1 Straight", (0, 1, 1)),
+        (ONE_TASK.format("To Do") + "## Plan\n1. Mark\n## Criteria\n- [ ] #1 Straight", (0, 1, 1)),
+        (ONE_TASK.format("Done"), (1, 1, 0)),
+    ],
+)
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+def test_work_and_criteria(source, counts, newline):
+    assert count(source.replace("\n", newline)) == counts
+
+
+def test_numbers_of_own_sections_are_no_items():
+    source = (
+        "## Issue #1: Saw\n- [ ] Issue #1 is sawn\n## Issue #2: Sand\n- [ ] Sand (after Issue #1)"
+    )
+    reading = reading_of(source, grammar(), plan=True)
+
+    assert reading.claims == ()
+    assert [(order.earlier, order.later) for order in reading.outline.order] == [((0,), (1,))]
+
+
+@pytest.mark.parametrize(
+    ("source", "plans"),
+    [
+        (ONE_TASK.format("To Do"), ["A-1"]),
+        (
+            "**Dépendances** : EPIC-01, 02 terminés ; web PRD-002",
+            ["EPIC-01", "EPIC-02", "web PRD-002"],
+        ),
+        (
+            "## 4. Dependances\n- Python 3.12, UTF-8\n- EPIC-01→03",
+            ["EPIC-01", "EPIC-02", "EPIC-03"],
+        ),
+        ("---\ndepends_on: [PRD-4-taxes.md]\nparent_prd: PRD-1.md\n---", ["PRD-4-taxes.md"]),
+        ("**PRD parent** : PRD-001\n**Dépendances** : Aucune", []),
+        ("| EPIC | Dépendances |\n|-|-|\n| EPIC-01 | |\n| EPIC-02 | EPIC-01 |", []),
+    ],
+)
+def test_plans_that_a_text_waits_for(source, plans):
+    assert find_awaited_plans(source) == plans
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("- [ ] Saw", True),
+        ("# PRD-004 Shelves\nWe need shelves.", True),
+        ("# Shelves\nInstall it with pip.", False),
+        ("# Tasks: [FEATURE NAME]\n- [ ] T001 Sample", False),
+        ("# ADR-002 Wood\n## Validation\n- [ ] Agreed", False),
+        ("", False),
+    ],
+)
+def test_what_is_a_plan(source, expected):
+    assert is_plan(source) is expected
