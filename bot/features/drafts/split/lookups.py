@@ -23,7 +23,7 @@ from bot.crews.split.course import json_text
 from bot.crews.strict_json import noun_of
 from bot.errors import Outage
 from bot.features.drafts.split import paths, verify
-from bot.features.drafts.split.dependencies.check import advise_on_dependencies
+from bot.features.drafts.split.dependency_check import advise_on_dependencies
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import Flaw, Problem, Verified
 from bot.features.drafts.stamps import work_of

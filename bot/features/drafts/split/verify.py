@@ -122,7 +122,7 @@ class Verified:
     left_out: tuple[LeftOut, ...]
     problems: tuple[Problem, ...]
     dependencies: tuple[ProposedDependency, ...] = ()
-    """Only their reasons are verified here; ``dependencies/`` checks the rest."""
+    """Only their reasons are verified here; ``dependency_check.py`` does the rest."""
 
 
 def verify(

@@ -5,7 +5,7 @@ import pytest
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedDependency, Revision, apply_revision
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.dependencies.check import advise_on_dependencies
+from bot.features.drafts.split.dependency_check import advise_on_dependencies
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import Engine

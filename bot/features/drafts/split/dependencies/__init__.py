@@ -1,5 +1,5 @@
 """The dependencies that a split proposes among the issues that a plan has already.
 
-``check.py`` says which may be linked, ``section.py`` writes them into the proposal, ``approval.py`` reads the ticked
-ones, and ``links.py`` links them and takes them back.
+``section.py`` writes them into the proposal, ``approval.py`` reads the ticked ones, and ``links.py`` links them and
+takes them back. ``../dependency_check.py`` says which may be linked.
 """

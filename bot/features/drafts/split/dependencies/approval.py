@@ -1,7 +1,7 @@
 """Reads the ticked dependencies of a proposal, which people may have edited, and checks them again."""
 
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.dependencies.check import DependencyCheck
+from bot.features.drafts.split.dependency_check import DependencyCheck
 from bot.features.drafts.split.facts import NewDependency
 from bot.features.drafts.split.texts import Mistake
 from bot.orchestrator.say.audience import Audience

@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.dependencies.check import DependencyCheck
+from bot.features.drafts.split.dependency_check import DependencyCheck
 from bot.features.drafts.split.left_out import show_words
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import Verified
