@@ -13,9 +13,9 @@ from pydantic import PrivateAttr, TypeAdapter
 
 from bot.crews.llm.errors import CallFailed
 from bot.crews.llm.providers import route
-from bot.crews.llm.streaming import StreamingClient
 from bot.crews.model_client import Message, ModelClient, Question, Request, Streaming
 from bot.crews.settings import Model
+from bot.crews.streaming import StreamingClient
 from bot.crews.tape import Answered
 from bot.system.network.libraries import configure_libraries
 

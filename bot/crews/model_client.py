@@ -286,7 +286,7 @@ class ModelClient:
             refusal = errors.refusal_in(error)
             refuses_tools = refusal is Refusal.TOOLS and not _refuses_stream(request, error)
             if refusal is Refusal.LENGTH or (refuses_tools and request.question.tools):
-                return Answered(one_line(error, self.model), refused=refusal)
+                return Answered(one_line(error, self.model), refused=str(refusal))
             raise
         calls = [(clean(call), clean(name), clean(given)) for call, name, given in reply.calls]
         estimate = min(_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1)

@@ -6,8 +6,7 @@ from bot.api.caller import Caller, caller_of
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.signals import drafts
 from bot.features.claims.runs.service.requesting import list_issues_to_run
-from bot.features.drafts.progress import find_progress
-from bot.features.drafts.table import OPEN, open_at
+from bot.features.drafts.table import OPEN, find_progress, open_at
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
 from bot.record.draft import Purpose

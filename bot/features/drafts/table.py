@@ -2,7 +2,9 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
+from enum import StrEnum
 
+from bot.crews.split.course import Part
 from bot.features.drafts.facts import ASPECTS, Cited, Mark, Quoted, SectionEnd, SectionEnded
 from bot.frozen import dataclass
 from bot.record.draft import CrewFault, Engine, Purpose, Spent
@@ -62,6 +64,39 @@ class Draft:
 
 
 OPEN = FeatureTable("drafts", DraftId, Draft, lambda _, draft: draft.item)
+
+
+class Stage(StrEnum):
+    STARTING = "starting"
+    """No model has been asked yet."""
+    MATCHING = "matching"
+    PLANNING = "planning"
+    REVIEWING = "reviewing"
+
+
+@dataclass(frozen=True, slots=True)
+class Progress:
+    """How far the writing of a draft has got.
+
+    ``calls``: to the model, with the one that is under way. ``proposals``: how many the planner has made.
+    """
+
+    stage: Stage
+    calls: int
+    proposals: int
+
+
+def find_progress(draft: Draft) -> Progress:
+    proposals = sum(name.partition("-")[0] == Part.PLANNER for name, _ in draft.steps)
+    if proposals:
+        stage = Stage.REVIEWING
+    elif not draft.spent.calls:
+        stage = Stage.STARTING
+    elif draft.purpose is Purpose.SPLIT:
+        stage = Stage.PLANNING
+    else:
+        stage = Stage.MATCHING
+    return Progress(stage, draft.spent.calls, proposals)
 
 
 @dataclass(frozen=True, slots=True)

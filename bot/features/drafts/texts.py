@@ -14,10 +14,17 @@ from bot.features.drafts.messages import (
     NoFindings,
     SectionRemoved,
 )
-from bot.features.drafts.progress import Stage, find_progress
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.research import bibliography
-from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, is_theirs
+from bot.features.drafts.table import (
+    OPEN,
+    SECTIONS,
+    THEORIES,
+    Draft,
+    Stage,
+    find_progress,
+    is_theirs,
+)
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.draft import CrewFault, Purpose
 from bot.text.section import with_section

@@ -5,8 +5,8 @@ import json
 import httpx
 import pytest
 
-from bot.crews.llm.streaming import StreamingClient
 from bot.crews.model_client import Question, Request, Streaming
+from bot.crews.streaming import StreamingClient
 
 USAGE = {"prompt_tokens": 7, "completion_tokens": 3, "total_tokens": 10}
 DONE = b"data: [DONE]\n\n"
