@@ -92,8 +92,8 @@ async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
         await calls.decide(CommandSubmitted(issue.item, by, ("track",)))
     # A text of ecos states no links, so the person's command does. It checks rights and readers as usual.
     for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
-        name = str(ref_of(calls.replica.state, part))
-        await calls.decide(CommandSubmitted(issue.item, by, ("link", name, "as", "contains")))
+        link = ("link", str(ref_of(calls.replica.state, part)), "as", "contains")
+        await calls.decide(CommandSubmitted(issue.item, by, link))
     return issue.item
 
 
