@@ -159,7 +159,9 @@ def _choose_plain_steps(places: Sequence[Place], work: Sequence[Place]) -> list[
 def _is_plain_entry(place: Place) -> bool:
     is_nested = any(outer.is_listed for outer in place.above)
     is_optional = place.line.text.startswith(("[ ]", "[x]", "[X]"))
-    return place.is_listed and not (is_nested or is_optional or place.has_box)
+    words = place.line.text.rstrip()
+    is_label = words.endswith(":") and len(words.split()) <= 3 and topic_of(words) in _NO_WORK
+    return place.is_listed and not (is_nested or is_optional or is_label or place.has_box)
 
 
 def _lists_steps(place: Place) -> bool:
