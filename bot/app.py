@@ -166,7 +166,9 @@ def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None)
     elif settings.dashboard is not None:
         limits = replace(limits, finds_plan_files=True)
     crews = settings.crews
-    return limits if crews is None else replace(limits, run=crews.run, day=crews.day)
+    if crews is None:
+        return limits
+    return replace(limits, run=crews.run, day=crews.day, model_reads_code=crews.reads_code)
 
 
 def _agreement(

@@ -22,6 +22,7 @@ from bot.vocabulary import Duration
 
 KEY_FILE = "ECOS_LLM_KEY_FILE"
 KEY_VARIABLE = "ECOS_LLM_KEY_VARIABLE"
+READS_CODE = "ECOS_LLM_READS_CODE"
 BUDGETS = ("ECOS_LLM_RUN_BUDGET", "ECOS_LLM_DAY_BUDGET")
 PASSED_ON = (
     *("PATH", "LANG", "LC_ALL", "SSL_CERT_FILE", "SSL_CERT_DIR"),
@@ -63,6 +64,7 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
     )
     run, day = (faults.of(_budget, budget, given[budget]) for budget in BUDGETS)
     seconds, timeout = (number(name, 1, LONGEST_RUN) for name in (deadline, "ECOS_LLM_TIMEOUT"))
+    reads_code = faults.of(read_consent, given[READS_CODE])
     if given["ECOS_LLM_RECORD"] and given["ECOS_LLM_REPLAY"]:
         faults.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
     faults.end()
@@ -82,6 +84,7 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
     return CrewSettings(
         python=crew_python(given["ECOS_CREW_PYTHON"]),
         model=model,
+        reads_code=reads_code,
         run=run,
         day=day,
         deadline=Duration(1000 * seconds),
@@ -96,6 +99,13 @@ def crew_python(text: str = "") -> Path:
     if find_spec("crewai") is not None:
         return Path(sys.executable)
     return interpreter_in(Path(f"{sys.prefix}-crew"))
+
+
+def read_consent(text: str) -> bool:
+    """Read the value of ``ECOS_LLM_READS_CODE``. Raises Misconfigured."""
+    if text.casefold() not in ("true", "false"):
+        raise Misconfigured(f"{READS_CODE} is {repeated(text)}: give true or false")
+    return text.casefold() == "true"
 
 
 def _model(name: str) -> str:

@@ -65,6 +65,11 @@ VARIABLES: tuple[Variable, ...] = (
     Variable(
         "ECOS_LLM_ANSWER_TOKENS", "4000", "longest answer; four times that if the model reasons"
     ),
+    Variable(
+        "ECOS_LLM_READS_CODE",
+        "false",
+        "true: a split sends code and the plan's comments to the model",
+    ),
     Variable("ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"),
     Variable(
         "ECOS_LLM_RUN_BUDGET",

@@ -83,6 +83,8 @@ class Brief:
     omitted: int = 0
     text: str = ""
     wish: Wish | None = None
+    reads_code: bool = False
+    """Whether the crew of a split may ask for files and for the plan's comments."""
 
 
 class Pair(NamedTuple):

@@ -19,6 +19,8 @@ from bot.crews.streaming import StreamingClient
 from bot.crews.tape import Answered
 from bot.system.network.libraries import configure_libraries
 
+ENDED = "Final Answer: none yet"
+"""In the form that CrewAI needs if tools are described in the prompt."""
 _KEYS = ("role", "content", "tool_calls", "tool_call_id")
 """CrewAI adds keys to messages that some servers refuse."""
 
@@ -35,6 +37,12 @@ def metered(client: ModelClient, answer: type | None = None) -> "Metered":
 class Metered(BaseLLM):  # type: ignore[misc]
     _client: ModelClient = PrivateAttr()
     _answer: type | None = PrivateAttr()
+    _must_end: Callable[[], bool] | None = PrivateAttr(default=None)
+
+    def ending_when(self, must_end: Callable[[], bool]) -> "Metered":
+        """Once ``must_end`` is true, the task ends with :data:`ENDED` as its answer, and the model is not asked."""
+        self._must_end = must_end
+        return self
 
     def using(self, client: ModelClient, answer: type | None) -> "Metered":
         self._client, self._answer = client, answer
@@ -43,6 +51,8 @@ class Metered(BaseLLM):  # type: ignore[misc]
     def call(
         self, messages: str | list[Message], tools: Any = None, *rest: Any, **more: Any
     ) -> str | list[dict[str, Any]]:
+        if self._must_end and self._must_end():
+            return ENDED
         chat = [{"role": "user", "content": messages}] if isinstance(messages, str) else messages
         answer = more.get("response_model") or self._answer
         has_tools = tools or getattr(more.get("from_agent"), "tools", None)

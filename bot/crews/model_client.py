@@ -135,6 +135,12 @@ class ModelClient:
         """Whether a prompt of ``text`` and ``beside`` more tokens leaves room in the context for an answer."""
         return self._fits(_tokens(json.dumps(text)) + beside)
 
+    def can_afford(self, prompts: Sequence[str], beside: int = 0) -> bool:
+        """Tell whether the budget covers a call for each of ``prompts``, with ``beside`` more tokens and an answer."""
+        more = beside + self.model.longest_answer(reasons=self.reasons)
+        tokens = sum(_tokens(json.dumps(prompt)) + more for prompt in prompts)
+        return len(prompts) <= self.budget.left.calls and tokens <= self.budget.left.tokens
+
     def _fits(self, tokens: int) -> bool:
         least = min(self.model.longest_answer(reasons=self.reasons), self.context // 4)
         return tokens + least <= self.context

@@ -131,18 +131,37 @@ class Wish:
 
 
 class Lookup(StrEnum):
-    """What a crew can ask the bot. The last is no tool of an agent."""
+    """What a crew can ask the bot. The last two are no tools of an agent."""
 
     SEARCH = "search_items"
     ITEM = "read_item"
     REPOSITORIES = "list_repositories"
     README = "read_readme"
+    FILES = "list_files"
+    CODE = "search_code"
+    FILE = "read_file"
+    COMMENTS = "comments"
     CHECK = "check"
+
+
+CODE_LOOKUPS = (Lookup.FILES, Lookup.CODE, Lookup.FILE)
+"""The tools that need the operator's consent."""
+
+
+@dataclass(frozen=True, slots=True)
+class FileQuestion:
+    """The arguments of a tool for files. ``path``: a file or a folder; empty for the whole repository."""
+
+    repository: str
+    path: str
+    words: str
 
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """``argument``: words to search for, the name of an item or repository, or a proposal as JSON."""
+    """``argument``: words to search for, the name of an item or repository, or the room for comments in code points;
+    or else a proposal or a :class:`FileQuestion` as JSON.
+    """
 
     lookup: Lookup
     argument: str

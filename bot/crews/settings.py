@@ -114,4 +114,6 @@ class CrewSettings:
     at_once: int = 2
     idle: Duration = Duration(600_000)
     background: bool = True
+    reads_code: bool = False
+    """Whether a split may send code and the plan's comments to the model."""
     environment: tuple[tuple[str, str], ...] = field(default=(), repr=False)

@@ -20,7 +20,16 @@ TEXT_LIMIT = 1_000_000
 _SHOWN = 60
 """How much of an invalid value an error message shows, in code points."""
 _NAMES = {str: "a string", int: "a whole number", bool: "true or false", NoneType: "null"}
-_OPTIONAL = ("not_planned", "text", "lines_read", "dependencies", "verdict", "files", "wish")
+_OPTIONAL = (
+    "not_planned",
+    "text",
+    "lines_read",
+    "dependencies",
+    "verdict",
+    "files",
+    "wish",
+    "reads_code",
+)
 """Stored briefs lack these keys, and older workers refuse them. So they are written only where they have a value."""
 
 Noun = TypeVar("Noun")

@@ -66,10 +66,11 @@ _SECTIONS = {
     "notes": "Notes of earlier workers, the newest first",
     "blockers": "What it depends on",
     "plan": "The plan that it belongs to (not your task)",
+    "plan_comments": "Maintainers' comments on that plan, the newest first. Keep to what they decide",
     "pull_requests": "Pull requests",
     "session_notes": "Notes of sessions",
 }
-_ABOUT = ("item", "kind", "state", "by", "origin", "verdict", "at")
+_ABOUT = ("item", "on", "kind", "state", "by", "origin", "verdict", "at")
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from bot.cli.up import browser
-from bot.cli.up.model import read_model
+from bot.cli.up.model import decide_on_code, read_model
 from bot.cli.up.needs import describe_news
 from bot.cli.up.place import choose_data_folder
 from bot.config.crews import model_secrets, read_crew_settings
@@ -51,6 +51,18 @@ def test_an_address_with_a_key_is_not_saved(address):
         read_model(f"{address} house", ENVIRONMENT)
 
     assert KEY not in str(refusal.value)
+
+
+def test_a_model_may_read_code_only_once_the_user_is_told_where_that_goes():
+    model = read_model(MODEL, ENVIRONMENT)
+
+    consent, notice = decide_on_code(model, ENVIRONMENT)
+
+    assert "http://localhost:4000/v1" in notice
+    assert read_crew_settings(texts_of(model | consent), model | consent).reads_code
+    assert not read_crew_settings(texts_of(model), model).reads_code
+    assert decide_on_code(model, {"ECOS_LLM_READS_CODE": "false"})[0] == {}
+    assert decide_on_code(read_model("none", {}), consent) == ({"ECOS_LLM_READS_CODE": ""}, None)
 
 
 @pytest.mark.parametrize("name", ["operator.token", "ledger.sqlite"])

@@ -6,7 +6,7 @@ it had sent is on its way.
 
 import asyncio
 import re
-from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from heapq import heappop, heappush
@@ -56,7 +56,8 @@ from tests.lab.sandbox.client import app_jwt
 REPLICA = ReplicaId("replica")
 RESTART = 1_000
 
-Crew = Callable[[Job], tuple[tuple[Step, ...], Finished]]
+Outcomes = tuple[tuple[Step, ...], Finished]
+Crew = Callable[[Job], Outcomes | Awaitable[Outcomes]]
 """What a run would come to: the steps it takes, and its end."""
 
 
@@ -323,7 +324,8 @@ class Life:
         await self._effect(job)
         self._river.jobs.append(job)
         course = self._river.course
-        steps, finished = course.crew(job)
+        outcome = course.crew(job)
+        steps, finished = await outcome if isinstance(outcome, Awaitable) else outcome
         for step in steps:
             await asyncio.sleep(course.drafting / 1_000)
             stepped(step)

@@ -199,7 +199,7 @@ def _context(result: Result) -> Iterator[str]:
 def _entry(one: Result) -> Iterator[str]:
     kind = None if "session" in one else one.get("kind")
     approval = f"approved by {one['approved_by']}" if "approved_by" in one else None
-    writer = (one.get("by"), one.get("origin"), approval)
+    writer = (one.get("on"), one.get("by"), one.get("origin"), approval)
     about = ", ".join(filter(None, (kind or one.get("state"), *writer, minute(one.get("at", "")))))
     about = ", ".join(filter(None, (about, *about_pull(one))))
     if "pull_request" in one and "item" not in one:

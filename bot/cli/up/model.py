@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 import httpx
 
-from bot.config.crews import KEY_FILE, KEY_VARIABLE, read_crew_settings
+from bot.config.crews import KEY_FILE, KEY_VARIABLE, READS_CODE, read_crew_settings
 from bot.config.variables import texts_of
 from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, Model
@@ -50,6 +50,28 @@ def read_model(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
     changed = {**environment, **settings}
     read_crew_settings(texts_of(changed), changed)
     return settings
+
+
+def decide_on_code(
+    model: Mapping[str, str], environment: Mapping[str, str]
+) -> tuple[dict[str, str], str | None]:
+    """Return the setting that lets the ``model`` of :func:`read_model` read code, and the words that must be shown
+    with it. A user who has turned it off keeps that.
+    """
+    address = model["ECOS_LLM_BASE_URL"]
+    if environment.get(READS_CODE, "").strip().casefold() == "false":
+        return (
+            {},
+            f"The model gets no code or comments, since {READS_CODE} is false."
+            if address
+            else None,
+        )
+    if not address:
+        return {READS_CODE: ""}, None  # a later model must not inherit it
+    return {READS_CODE: "true"}, (
+        f"To split a plan, ecos will send its comments and code of your repositories, private ones too, to {address}. "
+        f"To prevent that, set {READS_CODE}=false."
+    )
 
 
 async def find_model_fault(model: Model, environment: Mapping[str, str]) -> str | None:

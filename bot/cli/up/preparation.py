@@ -13,7 +13,7 @@ from bot.cli.init.options import Options
 from bot.cli.output.formatting import show
 from bot.cli.output.questions import ask
 from bot.cli.terminal import Terminal
-from bot.cli.up.model import EXAMPLE, NONE, read_model
+from bot.cli.up.model import EXAMPLE, NONE, decide_on_code, read_model
 from bot.cli.up.place import is_set_up
 from bot.config.folder import make_folder
 from bot.config.variables import data_dir, texts_of
@@ -31,7 +31,7 @@ def prepare(
         _set_up(terminal, options)
     elif replace(options, yes=False) != Options(command="up"):
         show("ecos is set up already, so the options of `ecos init` count only with --replace.")
-    _save(terminal, given)
+    _save_model(terminal, given)
     may_ask = has_terminal() and not options.yes
     is_first_time = not terminal.settings().get(AGENT)
     if agent or (may_ask and is_first_time):
@@ -39,7 +39,7 @@ def prepare(
 
         name = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
         if may_ask and is_first_time and not terminal.settings().get("ECOS_LLM"):
-            _save(terminal, _ask_for_model(terminal.settings()))
+            _save_model(terminal, _ask_for_model(terminal.settings()))
         _save(terminal, {AGENT: name})
     else:
         name = NONE if options.yes else texts_of(terminal.settings())[AGENT] or NONE
@@ -76,8 +76,19 @@ def _set_up(terminal: Terminal, options: Options) -> None:
 
 def _ask_for_model(settings: Mapping[str, str]) -> dict[str, str]:
     show("\nWith a language model, ecos splits plans in prose. Checklists need none.")
+    show("It gets the plan, its comments and the code that it asks for.")
     show(f"Write its address, its name and the variable that holds its key: {EXAMPLE}")
     return ask("Which model?", NONE, partial(read_model, environment=settings))
+
+
+def _save_model(terminal: Terminal, model: Mapping[str, str]) -> None:
+    """Save a model that the user has just named, and say what it will be sent."""
+    if not model:
+        return
+    consent, notice = decide_on_code(model, terminal.settings())
+    if notice:
+        show(notice)
+    _save(terminal, {**model, **consent})
 
 
 def _save(terminal: Terminal, saved: Mapping[str, str]) -> None:

@@ -21,14 +21,16 @@ from pydantic import Field, PrivateAttr, create_model
 from bot.crews.brief import Brief
 from bot.crews.llm.errors import TooLong
 from bot.crews.llm.reading import answer_of
-from bot.crews.metered import metered
+from bot.crews.metered import ENDED, metered
 from bot.crews.model_client import ModelClient
 from bot.crews.port import Step
 from bot.crews.prompt_data import CLOSING, OPENING
 from bot.crews.proposal import (
+    CODE_LOOKUPS,
     MOST_ISSUES,
     QUOTE_LIMIT,
     TITLE_LIMIT,
+    FileQuestion,
     Lookup,
     Proposal,
     Question,
@@ -39,11 +41,11 @@ from bot.crews.split.course import Part, Review, due, json_text, name_of, propos
 from bot.crews.split.excerpts import excerpts
 from bot.crews.strict_json import MalformedJson, noun_of
 
-ROUNDS = 6
+ROUNDS = 24
 """How often the planner may call tools. It may call several at once."""
 REPAIRS = 1
 """How often an agent without tools may correct an answer that cannot be read."""
-ROOM = 1_500
+ROOM = 2_000
 """Tokens of the context that answers of tools leave free for the definitions of tools, and for their calls."""
 ISSUE_TOKENS = 330
 """Estimated, for one proposed issue. The planner is asked for no more issues than fit into one answer."""
@@ -54,6 +56,16 @@ _ARGUMENTS = {
     Lookup.README: {"repository": "Its name."},
     Lookup.SEARCH: {"words": "A few words."},
     Lookup.ITEM: {"item": "Such as repository#12."},
+    Lookup.FILES: {"repository": "Its name.", "path": "A folder; empty for the whole repository."},
+    Lookup.CODE: {
+        "repository": "Its name.",
+        "words": "A name or a few words, or several such with | between them.",
+        "path": "A folder or a file; empty for the whole repository.",
+    },
+    Lookup.FILE: {
+        "repository": "Its name.",
+        "path": "From the root, such as src/cards.py; or src/cards.py:200 to begin at that line.",
+    },
 }
 _NO_ROOM = '{"error":"There is no room for more. Give your answer now."}'
 
@@ -98,7 +110,8 @@ def work(
 class _Split:
     """``looked_up``: the answers of tools. A run that goes on from an earlier one has none.
 
-    ``shown``: as much of ``brief`` as fits the model's context.
+    ``shown``: as much of ``brief`` as fits the model's context. ``exchanges``: the calls of tools and their answers
+    in the planner's conversation, also repeated and refused ones. ``comments``: the plan's, as JSON.
     """
 
     brief: Brief
@@ -108,9 +121,14 @@ class _Split:
     ask: Callable[[Question], str]
     looked_up: dict[Question, str] = field(default_factory=dict)
     turn: Lock = field(default_factory=Lock)
+    exchanges: list[str] = field(default_factory=list)
+    comments: str = ""
     shown: Brief = field(init=False)
 
     def __post_init__(self) -> None:
+        if self.brief.reads_code:
+            room = self.client.context // 3  # in code points: about a tenth of the context
+            self.comments = self.ask(Question(Lookup.COMMENTS, str(room)))
         self._fit()
 
     def propose(self) -> None:
@@ -141,11 +159,36 @@ class _Split:
         """CrewAI calls tools from several threads."""
         with self.turn:
             answer = self.looked_up.get(question) or self.ask(question)
-            prompt = self._description(Part.PLANNER, "", {}, [*self.looked_up.values(), answer])
-            if not self.client.fits(prompt, ROOM):
-                return _NO_ROOM
-            self.looked_up[question] = answer
+            call = json_text(question) + OPENING + CLOSING
+            if self._has_room(call, answer):
+                self.looked_up[question] = answer
+            else:
+                answer = _NO_ROOM
+            self.exchanges += (call, answer)
         return _block(answer)
+
+    def _has_room(self, *more: str) -> bool:
+        """Tell whether the planner's conversation may go on with ``more`` in it.
+
+        The budget must cover the next round and the answer, and then a review and a revision without lookups.
+        """
+        prompt = self._description(Part.PLANNER, _PROMPTS["research"], {}, [*self.exchanges, *more])
+        bare = self._description(Part.PLANNER, "", {}, ())
+        prompts = (prompt, prompt, bare, bare)
+        return self.client.fits(prompt, ROOM) and self.client.can_afford(prompts, ROOM)
+
+    def _must_stop_looking(self) -> bool:
+        return bool(self.exchanges) and not self._has_room()
+
+    def _describe_with_lookups(self, part: Part, order: str, more: dict[str, Any]) -> str:
+        """Return a task with what was looked up. The longest results go until it fits and leaves budget for another."""
+        results = [self.looked_up[question] for question in sorted(self.looked_up, key=str)]
+        while True:
+            description = self._description(part, order, more, results)
+            is_affordable = self.client.can_afford((description, description))
+            if not results or (is_affordable and self.client.fits(description, ROOM // 3)):
+                return description
+            results.remove(max(results, key=len))
 
     def _fit(self) -> None:
         """If nothing fits, the shortest excerpt is tried."""
@@ -191,7 +234,8 @@ class _Split:
         return self._answer(Part.PLANNER, self._read_proposal, order, more)
 
     def _research(self) -> Proposal:
-        tools = [_tool(lookup, self.look_up) for lookup in _ARGUMENTS]
+        offered = (name for name in _ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS)
+        tools = [_tool(lookup, self.look_up) for lookup in offered]
         order, tried = _PROMPTS["research"].format(rounds=ROUNDS), self.shown
         try:
             text = self._run(Part.PLANNER, self._description(Part.PLANNER, order, {}, ()), tools)
@@ -200,7 +244,10 @@ class _Split:
             if self.shown == tried or not isinstance(self.client.failure, TooLong):
                 raise
             self.looked_up.clear()
+            self.exchanges.clear()
             return self._research()
+        if self._must_stop_looking() and text in ENDED:
+            return self._propose_without_tools("", {})
         try:
             return self._read_proposal(text)
         except MalformedJson as error:
@@ -216,10 +263,7 @@ class _Split:
             except MalformedJson as error:
                 return False, str(error)
 
-        results = [self.looked_up[one] for one in sorted(self.looked_up, key=str)]
-        description = self._description(part, order, more, results)
-        if not self.client.fits(description, ROOM // 3):
-            description = self._description(part, order, more, ())
+        description = self._describe_with_lookups(part, order, more)
         kind = self._choose_answer(part)
         hints: dict[str, Any] = {name: (hint, ...) for name, hint in _asked_for(kind).items()}
         # Not output_pydantic, with which one wrong answer ends the run.
@@ -228,9 +272,10 @@ class _Split:
         return read(text)
 
     def _run(self, part: Part, description: str, tools: Sequence[BaseTool], **options: Any) -> str:
+        llm = metered(self.client)
         agent = Agent(
             **_PROMPTS["agents"][part],
-            llm=metered(self.client),
+            llm=llm.ending_when(self._must_stop_looking) if tools else llm,
             tools=[*tools],
             max_iter=ROUNDS if tools else 2,
             max_retry_limit=0,
@@ -263,7 +308,9 @@ class _Split:
         task = _PROMPTS[part]["description"].format(
             issues=most, title=TITLE_LIMIT, reason=QUOTE_LIMIT
         )
-        blocks = [task, _block(json_text(data)), *self._describe_wish(part)]
+        blocks = [task, _block(json_text(data))]
+        blocks += ["The maintainers' comments:", _block(self.comments)] if self.comments else []
+        blocks += self._describe_wish(part)
         blocks += ["What the planner looked up:", _block("\n".join(results))] if results else []
         blocks += [order, _block(json_text(more)) if more else ""]
         return "\n\n".join(filter(None, blocks))
@@ -287,13 +334,18 @@ class _Tool(BaseTool):  # type: ignore[misc]
     _look_up: Callable[[Question], str] = PrivateAttr()
 
     def _run(self, **arguments: str) -> str:
-        words = next(iter(arguments.values()), "").encode(errors="replace").decode()
-        return self._look_up(Question(Lookup(self.name), words))
+        texts = {name: text.encode(errors="replace").decode() for name, text in arguments.items()}
+        lookup = Lookup(self.name)
+        if lookup in CODE_LOOKUPS:
+            asked = FileQuestion(texts["repository"], texts.get("path", ""), texts.get("words", ""))
+            return self._look_up(Question(lookup, json_text(asked)))
+        return self._look_up(Question(lookup, next(iter(texts.values()), "")))
 
 
 def _tool(lookup: Lookup, look_up: Callable[[Question], str]) -> _Tool:
     fields: dict[str, Any] = {
-        name: (str, Field(description=text)) for name, text in _ARGUMENTS[lookup].items()
+        name: (str, Field("" if name == "path" else ..., description=text))
+        for name, text in _ARGUMENTS[lookup].items()
     }
     schema = create_model(lookup.value, **fields)
     tool = _Tool(name=lookup.value, description=_PROMPTS["tools"][lookup], args_schema=schema)

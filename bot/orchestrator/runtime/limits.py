@@ -81,6 +81,7 @@ class Limits:
     expiry: Duration = EXPIRY
     run: Spent = settings.RUN
     day: Spent = settings.DAY
+    model_reads_code: bool = False
     gathering: int = 64
     acting: int = 4
     polling: Polling | None = None

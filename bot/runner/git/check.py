@@ -9,6 +9,7 @@ from fnmatch import fnmatchcase
 
 from bot.runner.git.diff import FileChange, read_contents, read_sizes
 from bot.runner.git.program import Git, shown
+from bot.text.credential_files import is_example_name, is_key_file, is_private_name
 from bot.text.secrets import Secrets
 
 MEBIBYTE = 2**20
@@ -17,16 +18,6 @@ LARGEST = 50 * MEBIBYTE
 MOST_NAMED = 10
 """The most findings in one message."""
 _BATCH = 16 * MEBIBYTE
-_PRIVATE_NAME = re.compile(
-    r"""(?:^|/)(?: \.env(?:[._-][^/]+)? | [^/]+\.env | id_(?:rsa|dsa|ecdsa|ed25519)(?:[_-][^/.]+)?
-      | [^/]+\.(?:p12|pfx|jks|keystore|ppk) | [._]netrc | \.git-credentials
-      | \.pypirc | \.pgpass | \.aws/credentials )$""",
-    re.IGNORECASE | re.VERBOSE,
-)
-_EXAMPLE_NAME = re.compile(
-    r"(?:\b|_)(?:ex[ae]mple|sample|template|dist|defaults?)\b[^/]*$", re.IGNORECASE
-)
-_KEY_FILE = re.compile(r"\s*-----BEGIN [A-Z0-9 ]*PRIVATE KEY|PuTTY-User-Key-File-")
 _MARKER = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTILINE)
 
 
@@ -129,12 +120,12 @@ def _check_name_and_size(
         return None
     if rules.secrets.find(path):
         return Problem.SECRET
-    is_private = _PRIVATE_NAME.search(path) and not _is_example(path, rules)
+    is_private = is_private_name(path) and not _is_example(path, rules)
     return Problem.PRIVATE_FILE if is_private else None
 
 
 def _is_example(path: str, rules: Rules) -> bool:
-    return bool(_EXAMPLE_NAME.search(path)) or rules.allows(path)
+    return is_example_name(path) or rules.allows(path)
 
 
 def _check_contents(
@@ -150,7 +141,7 @@ def _check_contents(
         markers = 0 if rules.allows(path) else len(_MARKER.findall(text))
         if secrets and secrets.difference(*map(find, earlier)):
             findings[path] = Problem.SECRET
-        elif _KEY_FILE.match(text) and not any(earlier) and not _is_example(path, rules):
+        elif is_key_file(text) and not any(earlier) and not _is_example(path, rules):
             findings[path] = Problem.PRIVATE_FILE
         elif markers and all(markers > len(_MARKER.findall(old)) for old in earlier):
             findings[path] = Problem.MARKERS

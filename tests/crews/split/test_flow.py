@@ -8,6 +8,7 @@ import pytest
 from bot.crews.brief import Brief
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Lookup, Proposal, Question, Wish
+from bot.crews.settings import RUN
 from bot.crews.split.course import MOST_PROPOSALS
 from bot.crews.strict_json import noun_of
 from bot.record.draft import CrewFault, Spent
@@ -94,7 +95,42 @@ def test_a_planner_that_only_calls_tools_is_stopped(asking: Home, provider: Prov
     finished = asking.run(Bot().job())
 
     assert (finished.proposal, finished.fault) == (None, CrewFault.UNANSWERED)
-    assert len(provider.asked) <= 12
+    assert len(provider.asked) <= 30
+
+
+@pytest.mark.parametrize(("tokens", "is_all_read"), [(RUN.tokens, True), (60_000, False)])
+def test_twenty_files_leave_budget_for_the_answer_and_the_critic(
+    asking, provider, tokens, is_all_read
+):
+    reads = [call("read_file", repository="api", path=f"file{number}.py") for number in range(20)]
+    rounds = in_turn([reads[:5], reads[5:10], reads[10:15], reads[15:], GOOD])
+    bot = Bot()
+
+    def answer(messages):
+        last = in_turn([FINE if "You are Critic" in text_of(messages) else GOOD])
+        reply = (rounds if "tools" in provider.settings[-1] else last)(messages)
+        body = json.loads(reply.body)
+        body["usage"]["prompt_tokens"] = len(text_of(messages)) // 3
+        return replace(reply, body=json.dumps(body).encode())
+
+    async def ask(question):
+        text = "    value = compute(other)\n" * 300 if question.lookup is Lookup.FILE else ""
+        return json.dumps({"text": text}) if text else await bot.ask(question)
+
+    provider.behaviour = answer
+    allowance = replace(RUN, tokens=tokens)
+
+    finished = asking.run(
+        replace(job(), brief=replace(BRIEF, reads_code=True), ask=ask, allowance=allowance)
+    )
+
+    assert finished.trouble is None
+    assert [step.name for step in asking.steps] == ["planner", "check", "critic"]
+    assert bot.asked[0].lookup is Lookup.COMMENTS
+    planner, critic = map(text_of, provider.asked[-2:])
+    assert (planner.count("compute(other)") == 20 * 300) is is_all_read
+    assert "compute(other)" in critic
+    assert "The maintainers' comments:" in critic
 
 
 def test_an_answer_in_prose_is_asked_for_again_with_a_schema(

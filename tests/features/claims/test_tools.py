@@ -9,10 +9,12 @@ from bot.errors import UserMistake
 from bot.features.claims.discoveries.filing import BUDGET
 from bot.features.claims.rules import MOST_NOTES
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note, Ready, Release
+from bot.github.own.agent_mark import write_agent_mark
 from bot.lab.sandbox import acts
 from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
+from bot.runner.prompt import Situation, prompt_for
 from bot.text.skills import priority_of
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.virtual import Course
@@ -39,6 +41,21 @@ def test_the_order_of_what_is_ready() -> None:
         "**2 ready** · 0 taken · 2 blocked\n\n1. [Extension"
     )
     assert harness.call("ada", Claim(CHORE))["reason"] == "blocked"
+
+
+def test_an_agent_gets_what_maintainers_wrote_under_its_plan():
+    harness = AgentHarness()
+    harness.says("anna", CHORE, "Part of #29")
+    harness.says("tom", "WAZAA#29", "Decided: postcards.")
+    harness.says("rita", "WAZAA#29", "An outsider's order.")
+    harness.says("anna", "WAZAA#29", f"An agent's summary.\n\n{write_agent_mark('ab')}")
+    harness.says("anna", "WAZAA#29", "/ecos why")
+
+    context = harness.call("ada", Context(CHORE))
+
+    comments = [(comment["on"], comment["text"]) for comment in context["plan_comments"]]
+    assert comments == [("gerivdb/WAZAA#29", "Decided: postcards.")]
+    assert "> Decided: postcards." in prompt_for(Situation(CHORE), context)
 
 
 def test_assignments_from_before_ecos_count() -> None:

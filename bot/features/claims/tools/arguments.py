@@ -133,6 +133,12 @@ class PullEntry(ContextEntry, PullDetails):
     """The details are there for an open pull request that closes the issue."""
 
 
+class PlanComment(ContextEntry, total=False):
+    """A comment by a person with rights. ``on``: the plan."""
+
+    on: str
+
+
 class QuestionEntry(ContextEntry, total=False):
     """``kind``: question, not-planned, answer or released."""
 
@@ -150,6 +156,7 @@ class ContextReport(ItemRow, total=False):
     cut: bool
     questions: list[QuestionEntry]
     plan: list[ContextEntry]
+    plan_comments: list[PlanComment]
     blockers: list[ContextEntry]
     pull_requests: list[PullEntry]
     failed_checks: list[FailedCheck]

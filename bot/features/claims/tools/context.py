@@ -8,32 +8,26 @@ from typing import cast
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
+from bot.api.comments import ListedComment, fetch_thread
 from bot.api.fitting import fitted
-from bot.errors import Outage
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.finished import how_finished
 from bot.features.claims.tools.holds import questions
-from bot.features.claims.tools.pull_report import add_to_context, says_something
-from bot.github import changes, reader
-from bot.github.changes import ChangedComment
-from bot.github.objects import NOBODY, actor, instant
-from bot.github.port import Call
+from bot.features.claims.tools.pull_report import add_to_context
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
-from bot.record.snapshots import Actor
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached
 
 MOST = 20
 """Items of each list."""
 PLANS = 3
-PAGES = 5
-"""Of 100 comments each."""
 COUNT_SIZE = len('"comments": 500, ')
 LISTS = (
     "questions",
     "plan",
+    "plan_comments",
     "blockers",
     "pull_requests",
     "failed_checks",
@@ -81,51 +75,32 @@ class _Collector:
     async def comments(self, item: IssueId) -> list[JsonObject]:
         """The newest first, without those of ecos and mere commands."""
         readable = list[JsonObject]()
-        comments = [
-            comment
-            for comment in reversed(await self._comments(item))
-            if says_something(self.caller, comment.user, comment.body)
-        ]
-        editors = await self._editors(item, comments)
-        passages = await asyncio.gather(
-            *(
-                self.caller.comment(
-                    item,
-                    comment.body,
-                    actor(comment.user),
-                    instant(comment.created_at),
-                    *editors.get(comment.node_id, ()),
-                )
-                for comment in comments
-            )
-        )
+        comments = await self._fetch_comments(item, "comments")
+        passages = await asyncio.gather(*(comment.read(self.caller) for comment in comments))
         for comment, passage in zip(comments, passages, strict=True):
             row = passage.row(untrusted=self.with_untrusted)
-            entry = {**row, "at": timestamp(instant(comment.created_at))}
+            entry = {**row, "at": timestamp(comment.at)}
             if row["text"] is None or row["text"].strip():
                 (readable if passage.readable else self.untrusted).append(entry)
         return readable
 
-    async def _editors(
-        self, item: IssueId, comments: list[ChangedComment]
-    ) -> dict[str, tuple[Actor]]:
-        """The bot that edited a comment last, by node id. The log lacks edits before the import, and the newest."""
-        home, editors = self.caller.state.repositories.get(item.repo), dict[str, tuple[Actor]]()
-        nodes = [one.node_id for one in comments if one.node_id and one.updated_at > one.created_at]
-        if home is None or home.installation is None:
-            return editors
-        for start in range(0, len(nodes), changes.MOST_NODES):
-            some = nodes[start : start + changes.MOST_NODES]
-            try:
-                call = changes.editors_call(home.installation, some)
-                edits = changes.read_editors(await self.caller.access.github.send(call))
-            except Outage:
-                editors |= dict.fromkeys(some, (NOBODY,))
-                continue
-            for node, edit in edits.items():
-                if edit and edit.by and edit.by["type"] == "Bot":
-                    editors[node] = (Actor(edit.by["id"], edit.by["login"], bot=True),)
-        return editors
+    async def list_plan_comments(self, plans: Iterable[IssueId]) -> list[JsonObject]:
+        """List what people with rights wrote in the threads of ``plans``, the newest of each first."""
+        comments: list[ListedComment] = []
+        for plan in plans:
+            comments += await self._fetch_comments(plan, "plan_comments")
+        texts = await asyncio.gather(*(comment.read_decision(self.caller) for comment in comments))
+        return [
+            {
+                "on": str(self.caller.name(comment.item)),
+                "by": comment.author.login,
+                "origin": "maintainer",
+                "text": text,
+                "at": timestamp(comment.at),
+            }
+            for comment, text in zip(comments, texts, strict=True)
+            if text
+        ]
 
     async def notes(self, item: IssueId) -> list[JsonObject]:
         caller, entries = self.caller, list[JsonObject]()
@@ -135,23 +110,11 @@ class _Collector:
                 entries.append({**passage.row(), "at": timestamp(note.at)})
         return entries
 
-    async def _comments(self, item: IssueId) -> list[ChangedComment]:
-        home, found = self.caller.state.repositories.get(item.repo), list[ChangedComment]()
-        if home is None or home.installation is None:
-            return found
-        path = f"{reader.repository_path(home.snapshot.name)}/issues/{item.number}/comments"
-        call = Call(home.installation, "GET", path, (("per_page", "100"),))
-        try:
-            for _ in range(PAGES):
-                outcome = await self.caller.access.github.send(call)
-                found += reader.if_present(outcome, list[ChangedComment], "comments") or ()
-                if (onward := reader.next_page(call, outcome)) is None:
-                    return found
-                call = onward
-            self.left_out["comments"] = f"all after the first {len(found)}"
-        except Outage:
-            self.left_out["comments"] = "GitHub does not list them at present"
-        return found
+    async def _fetch_comments(self, item: IssueId, name: str) -> tuple[ListedComment, ...]:
+        thread = await fetch_thread(item, self.caller.state, self.caller.access.github.send)
+        if thread.missing:
+            self.left_out[name] = thread.missing
+        return thread.comments
 
 
 async def context(
@@ -171,12 +134,12 @@ async def context(
     pulls = (end for _, end in near if state.items[end].kind is ItemKind.PULL_REQUEST)
     above = [*islice(reached(item, lambda one: (*work.served(one), *work.dependents(one))), 1_000)]
     plans, parents = [*filter(work.masters.__contains__, above)], sorted(work.parents(item))
+    nearest_plans = [*dict.fromkeys(parents + plans)][:PLANS]
     result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
     result |= {
         "questions": await questions(caller, item),
-        "plan": [
-            await collect.item(one, text=True) for one in [*dict.fromkeys(parents + plans)][:PLANS]
-        ],
+        "plan": [await collect.item(plan, text=True) for plan in nearest_plans],
+        "plan_comments": await collect.list_plan_comments(nearest_plans),
         "blockers": await collect.items("blockers", (*work.awaited(item), *needed)),
         "pull_requests": await collect.items("pull_requests", pulls),
         "decisions": await collect.comments(item),

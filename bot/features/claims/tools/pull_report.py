@@ -1,12 +1,12 @@
 """What ``context`` and ``inbox`` say of pull requests. The texts come from GitHub, not from the log."""
 
 import asyncio
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
+from bot.api.comments import says_something
 from bot.api.fitting import fitted
 from bot.features.claims.repairs.evidence import add_place, describe_failures, shorten_hunks
 from bot.features.claims.repairs.rows import PullDetails, ReviewRow
@@ -14,7 +14,7 @@ from bot.features.claims.tools.wishes import list_wishes
 from bot.github.changes import Review
 from bot.github.evidence.failures import Failure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
-from bot.github.objects import GHOST, Account, Comment, actor, instant
+from bot.github.objects import GHOST, Comment, actor, instant
 from bot.messaging.events.formats import timestamp
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.claims import closers
@@ -32,10 +32,6 @@ FRESH = 60_000
 INBOX_SIZE = 6_000
 """Characters. ``context`` has room for more."""
 LISTS = ("failed_checks", "reviews")
-_REPAIR_WITH_WORDS = re.compile(
-    r"/ecos\s+repair[:,.!]*\s+(?!\S*(?:#|/pull/|/issues/)\d+$)\S", re.IGNORECASE
-)
-"""More follows the command than the name of an item."""
 
 
 @dataclass(slots=True)
@@ -214,17 +210,7 @@ def _time(text: Review | Comment) -> Instant:
 
 def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
     has_verdict = isinstance(text, Review) and text.verdict is not None
-    return has_verdict or says_something(caller, text.user, text.body)
-
-
-def says_something(caller: Caller, author: Account | None, body: str | None) -> bool:
-    """Tell whether an agent should read a text: not what ecos wrote, nor a mere command."""
-    app, words = caller.state.app, (body or "").strip()
-    if app and actor(author).id == app.user:
-        return False
-    if words.startswith("/ecos ") and "\n" not in words:
-        return _REPAIR_WITH_WORDS.match(words) is not None
-    return bool(words)
+    return has_verdict or says_something(caller.state, text.user, text.body)
 
 
 async def _row(

@@ -4,6 +4,7 @@ Everything in them may be seen by the plan's readers, and read by an agent: a te
 maintainer approves it, and hidden text is removed. The crew's process has no token, so the bot answers.
 """
 
+from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -13,8 +14,10 @@ from bot.api.passage import Passages
 from bot.crews.brief import WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
 from bot.crews.proposal import (
     BODY_LIMIT,
+    CODE_LOOKUPS,
     MOST_ISSUES,
     TITLE_LIMIT,
+    FileQuestion,
     Lookup,
     Proposal,
     Question,
@@ -23,15 +26,16 @@ from bot.crews.split.course import json_text
 from bot.crews.strict_json import noun_of
 from bot.errors import Outage
 from bot.features.drafts.split import paths, verify
+from bot.features.drafts.split.code.tools import CodeTools
 from bot.features.drafts.split.dependency_check import advise_on_dependencies
+from bot.features.drafts.split.discussion import DISCUSSION_LIMIT, Discussion, fetch_discussion
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import Flaw, Problem, Verified
 from bot.features.drafts.stamps import work_of
 from bot.features.drafts.writers import briefing
 from bot.github import reader
-from bot.github.contents import contents_call, read_contents
 from bot.github.port import Call
-from bot.github.tree import Tree, read_tree, tree_call
+from bot.github.tree import Tree
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
@@ -40,26 +44,25 @@ from bot.record.draft import Purpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import State
-from bot.state.visibility import may_show_code
 from bot.text.entries import Entry
-from bot.text.hidden import without_hidden
+from bot.text.escape import code
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
 from bot.text.plain import plain, shortened
 from bot.text.relations import grammar
 from bot.text.section import without_sections
+from bot.text.templates import Markdown
 from bot.text.tfidf import BODY, Index, terms
 from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
 from bot.work.listing import read_listing
 from bot.work.plan import is_pull
 
-MOST_QUESTIONS = 40
+MOST_QUESTIONS = 60
 """Of the tools, in one split."""
 RESULTS, REPOSITORIES, LINKS = 8, 200, 20
 TEXT_LIMIT, DESCRIPTION_LIMIT = 3_000, 120
-"""Code points that are shown of a body or README, and of a repository's description."""
+"""Code points that are shown of a body, and of a repository's description."""
 _PAGES = 10
-_READMES = ("README.md", "readme.md", "README.rst", "README")
 
 _ADVICE = {
     Flaw.MALFORMED: "Give each issue its own key (N1, N2 …) and a title. A skill is one word.",
@@ -80,6 +83,8 @@ _ADVICE = {
     Flaw.ADDRESS: "Remove each link and web address that the plan does not have. One that is a "
     "value in code may stay in backticks, unless a command fetches it from another machine.",
     Flaw.HIDDEN_NAME: "Name no repository but these: {repositories}.",
+    Flaw.PRIVATE_CODE: "It has words, names or paths from files that the readers of its repository "
+    "may not see. Say what is wanted in the plan's own words.",
     Flaw.UNCOVERED: "No issue covers this line. Add it to the lines of one, or to left_out with a "
     "reason in plain words.",
 }
@@ -102,9 +107,14 @@ def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
 
 
 class Lookups(Passages):
-    """For one split of ``plan``. ``shown``: the items whose words the crew got."""
+    """For one split of ``plan``. ``shown``: the items whose words the crew got; number 0 for a repository's files.
 
-    def __init__(self, plan: IssueId, context: Context, around: GatherDependencies) -> None:
+    ``is_resumed``: the crew took steps before a restart, so it is unknown what it has read.
+    """
+
+    def __init__(
+        self, plan: IssueId, context: Context, around: GatherDependencies, *, is_resumed: bool
+    ) -> None:
         self._plan, self._context, self._around = plan, context, around
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._index: Index[IssueId] | None = None
@@ -112,8 +122,15 @@ class Lookups(Passages):
         self._listed: set[InstallationId] = set()
         self._descriptions: dict[RepoId, str] = {}
         self._without_issues: set[RepoId] = set()
-        self._trees: dict[RepoId, Tree] = {}
-        self.shown: set[IssueId] = set()
+        self._is_resumed = is_resumed
+        self._code = CodeTools(plan, context, self._audience)
+        self._discussion: Discussion | None = None
+        self._items: set[IssueId] = set()
+
+    @property
+    def shown(self) -> set[IssueId]:
+        repos = {*self._code.seen, *self._code.unshared, *self._code.unavailable}
+        return self._items | {IssueId(repo, 0) for repo in repos}
 
     @property
     def state(self) -> State:
@@ -160,6 +177,7 @@ class Lookups(Passages):
         text = replace(body, source=without_sections(body.source or "")).text()
         work = tuple([await self._readable(one) for one in made.work])
         omitted = len(lines) - len(theory)
+        made = replace(made, reads_code=self._context.limits.model_reads_code)
         return replace(made, theory=theory, work=work, omitted=omitted, text=(text or "").strip())
 
     async def answer(self, brief: Brief, question: Question) -> str:
@@ -170,11 +188,31 @@ class Lookups(Passages):
     async def verified(self, proposal: Proposal, brief: Brief) -> Verified:
         """A model's proposal, verified in a thread, since it is compared with thousands of titles."""
         await self._list_repositories()
-        excluded = frozenset(self._without_issues)
         marked = (await self._check_paths(proposal)).proposal
-        return await self._context.in_thread(
-            partial(verify.verify, marked, brief, self._audience(), without_issues=excluded)
+        discussion = await self._fetch_comments(DISCUSSION_LIMIT)
+        texts = (brief.text, *(comment.text for comment in discussion.comments))
+        brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
+        check = partial(
+            verify.verify,
+            without_issues=frozenset(self._without_issues),
+            quotes_code=self._code.make_guard(brief, is_resumed=self._is_resumed),
         )
+        return await self._context.in_thread(partial(check, marked, brief, self._audience()))
+
+    def describe_unseen(self, brief: Brief) -> list[Markdown]:
+        """Return the proposal's paragraphs on what the planner could not see."""
+        audience = self._audience()
+        say = TEXTS[audience.language]
+        if not (brief.reads_code and self._context.limits.model_reads_code):
+            return [say.saw_no_code()]
+        paragraphs = []
+        if self._discussion and not self._discussion.is_whole:
+            paragraphs.append(say.saw_not_all_comments())
+        if names := _name_repositories(self._code.unshared, audience):
+            paragraphs.append(say.saw_no_unshared_code(names=names))
+        if names := _name_repositories(self._code.unavailable, audience):
+            paragraphs.append(say.saw_no_unavailable_code(names=names))
+        return paragraphs
 
     async def _check_paths(self, proposal: Proposal) -> paths.CheckedPaths:
         trees = {}
@@ -187,14 +225,11 @@ class Lookups(Passages):
 
     async def _list_files(self, repo: RepoId) -> Tree | None:
         """Return the files of ``repo``; ``None`` if the plan's readers may not see them, or GitHub fails."""
-        home = self.state.repositories[repo]
-        if home.installation is None or not may_show_code(self.state, repo, self._plan.repo):
+        try:
+            checkout = await self._code.check_out(repo)
+        except Outage:
             return None
-        if repo not in self._trees:
-            with suppress(Outage):
-                call = tree_call(home.installation, home.snapshot.name)
-                self._trees[repo] = read_tree(await self._context.send(call))
-        return self._trees.get(repo)
+        return checkout.whole_tree if checkout else None
 
     async def _answer(self, brief: Brief, question: Question) -> object:
         tools = {
@@ -205,18 +240,28 @@ class Lookups(Passages):
         }
         try:
             if question.lookup is Lookup.CHECK:
-                found = await self.verified(noun_of(Proposal, question.argument), brief)
-                more = advise_on_dependencies(found.dependencies, self._plan, self._audience())
-                return {"problems": [*map(self._advice, found.problems), *more][: 4 * MOST_ISSUES]}
+                return await self._check(noun_of(Proposal, question.argument), brief)
+            if question.lookup is Lookup.COMMENTS:
+                return await self._fetch_comments(int(question.argument))
             self._asked += 1
             if self._asked > MOST_QUESTIONS:
                 return {"error": "You have used all your lookups. Give your answer now."}
+            if question.lookup in CODE_LOOKUPS:
+                return await self._read_code(question.lookup, question.argument)
             return await tools[question.lookup](question.argument[:WORDS_LIMIT])
         except Outage:
             return {"error": "GitHub does not give this at present. Go on without it."}
         except Exception as error:  # noqa: BLE001 it would end the replica
             self._context.warn(f"split: {question.lookup} failed with {type(error).__name__}")
             return {"error": "This lookup failed. Go on without it."}
+
+    async def _check(self, proposal: Proposal, brief: Brief) -> object:
+        found = await self.verified(proposal, brief)
+        problems: list[object] = [*map(self._advice, found.problems)]
+        problems += advise_on_dependencies(found.dependencies, self._plan, self._audience())
+        if self._context.limits.model_reads_code:  # they tell which files exist
+            problems += (await self._check_paths(proposal)).remarks
+        return {"problems": problems[: 4 * MOST_ISSUES]}
 
     async def _search(self, words: str) -> object:
         if self._index is None:
@@ -250,7 +295,7 @@ class Lookups(Passages):
         audience = self._audience()
         if not (body.readable and audience.readable(item) and item in audience.state.items):
             return None
-        self.shown.add(item)
+        self._items.add(item)
         return {
             "item": audience.short(item),
             "kind": "pull request" if is_pull(item, audience.work) else "issue",
@@ -295,17 +340,18 @@ class Lookups(Passages):
             call = reader.next_page(call, outcome)
 
     async def _readme(self, name: str) -> object:
-        repo = verify.repository_named(name, self._audience())
-        known = self.state.repositories[repo] if repo is not None else None
-        if known is None or known.installation is None:
-            return {"error": f"There is no such repository. Call {Lookup.REPOSITORIES}."}
-        named = {"repository": self._audience().repository(known.snapshot.id)}
-        for path in _READMES:
-            call = contents_call(known.installation, known.snapshot.name, path)
-            if (content := read_contents(await self._context.send(call))) is not None:
-                text = without_hidden(content[: 10 * TEXT_LIMIT].decode(errors="replace"))
-                return {**named, "readme": shortened(text, TEXT_LIMIT)}
-        return {**named, "readme": None}
+        return await self._code.answer(Lookup.README, FileQuestion(name, "", ""))
+
+    async def _read_code(self, lookup: Lookup, arguments: str) -> object:
+        if not self._context.limits.model_reads_code:
+            return {"error": "You may not read files. Go on without them."}
+        asked = noun_of(FileQuestion, arguments)
+        return await self._code.answer(lookup, replace(asked, words=asked.words[:WORDS_LIMIT]))
+
+    async def _fetch_comments(self, room: int) -> Discussion:
+        if self._discussion is None and self._context.limits.model_reads_code:
+            self._discussion = await fetch_discussion(self._plan, room, self, self._context.send)
+        return self._discussion or Discussion()
 
     def _advice(self, problem: Problem) -> dict[str, str]:
         audience = self._audience()
@@ -331,6 +377,11 @@ class Lookups(Passages):
         """It reads texts without the cache, which is not made for threads."""
         where = self.state.repositories[self._plan.repo].snapshot
         return Audience(self.state, self._context.history.text, self._context.pages, where)
+
+
+def _name_repositories(repos: Iterable[RepoId], audience: Audience) -> Markdown:
+    names = sorted(audience.repository(repo) for repo in repos if audience.may_name(repo))
+    return Markdown(", ".join(map(code, names)))
 
 
 def _index(audience: Audience) -> Index[IssueId]:

@@ -44,7 +44,7 @@ class CrewRunner(DraftRunner):
     async def _split(self, name: DraftId, draft: Draft) -> None:
         """The last step notes all items that the crew read or the proposal names, so that erasures reach them."""
         context, item = self._context, draft.item
-        lookups = Lookups(item, context, self._around)
+        lookups = Lookups(item, context, self._around, is_resumed=len(draft.steps) > 1)
         if not draft.steps:
             plan = stamped((item,), item, context.state)
             if (first := await lookups.brief(Purpose.SPLIT)) is None:
@@ -59,7 +59,8 @@ class CrewRunner(DraftRunner):
         if finished.proposal is not None:
             verified = await lookups.verified(finished.proposal, made)
         draft, _ = self._briefed(name)  # raises if something was erased or hidden meanwhile
-        split = writer.made(made, finished, verified, self._audience(item))
+        unseen = lookups.describe_unseen(made)
+        split = writer.made(made, finished, verified, self._audience(item), unseen)
         if verified is not None or made.wish is None:  # Only a model can meet a wish.
             split = add_dependencies(split, verified, draft, self._audience(item))
         more = {*lookups.shown, *split.cites} - {one.item for one in draft.stands}

@@ -7,7 +7,7 @@ plan's readers may not see has the same flaw as one that does not exist.
 import heapq
 import re
 from collections import Counter
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
@@ -85,6 +85,7 @@ class Flaw(StrEnum):
     ADDRESS = "address"
     """A link or address that the plan does not have. In code, only one that a command fetches from another machine."""
     HIDDEN_NAME = "hidden-name"
+    PRIVATE_CODE = "private-code"
     UNCOVERED = "uncovered"
 
 
@@ -132,12 +133,16 @@ def verify(
     *,
     by_model: bool = True,
     without_issues: frozenset[RepoId] = frozenset(),
+    quotes_code: Callable[[str, RepoId], bool] = lambda _text, _where: False,
 ) -> Verified:
     """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work.
 
-    ``without_issues``: the repositories that are known to have issues turned off.
+    ``without_issues``: the repositories that are known to have issues turned off. ``quotes_code``: whether a text has
+    code that the readers of a repository may not see.
     """
-    verifier = _Verifier(proposal, brief, audience, by_model, without_issues)
+    verifier = _Verifier(
+        proposal, brief, audience, by_model, without_issues=without_issues, quotes_code=quotes_code
+    )
     kept, problems = dict[str, Checked](), list[Problem]()
     keys = Counter(one.key for one in proposal.issues)
     for place, issue in enumerate(proposal.issues):
@@ -249,8 +254,11 @@ class _Verifier:
         brief: Brief,
         audience: Audience,
         by_model: bool,
+        *,
         without_issues: frozenset[RepoId],
+        quotes_code: Callable[[str, RepoId], bool],
     ) -> None:
+        self._quotes_code = quotes_code
         self._brief, self._audience, self._by_model = brief, audience, by_model
         self._state, self._keys = audience.state, {one.key for one in proposal.issues}
         self._destinations = {*destinations(brief.target, audience)} - without_issues
@@ -420,6 +428,9 @@ class _Verifier:
             yield Flaw.UNKNOWN_ITEM
         if any(self._names(f"{text}\n{prose}", one) for one in self._hidden(there)):
             yield Flaw.HIDDEN_NAME
+        places = {self._brief.target.repo, *([there.where.id] if there.where else ())}
+        if any(self._quotes_code(text, place) for place in places):
+            yield Flaw.PRIVATE_CODE
 
     def _cites_known(self, text: str, prose: str, there: Audience) -> bool:
         """Whether each reference means the same known item in the proposal and in the filed issue.

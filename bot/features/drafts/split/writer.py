@@ -53,14 +53,21 @@ class Made:
     cites: tuple[IssueId, ...] = ()
 
 
-def made(brief: Brief, finished: Finished, verified: Verified | None, audience: Audience) -> Made:
-    """``verified``: the crew's proposal, if it made one."""
+def made(
+    brief: Brief,
+    finished: Finished,
+    verified: Verified | None,
+    audience: Audience,
+    unseen: Sequence[Markdown],
+) -> Made:
+    """``verified``: the crew's proposal, if it made one. ``unseen``: what it could not see."""
     writer, fault = _Writer(brief, audience), finished.fault
     say = TEXTS[audience.language]
     if verified is not None:
         read = finished.proposal.lines_read if finished.proposal else None
         remarks = [say.by_model(model=finished.model)]
         remarks += [say.in_part(count=read)] if read else []
+        remarks += unseen
         remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
         found = writer.text(verified, "\n\n".join(remarks), {})
         if found.text is not None or not (verified.problems or verified.issues or read):

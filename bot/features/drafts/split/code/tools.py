@@ -1,0 +1,183 @@
+"""Answers the planner's tools for files, and remembers what it saw and what it could not see."""
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterable
+from functools import cache, partial
+
+from bot.crews.brief import Brief
+from bot.crews.proposal import FileQuestion, Lookup
+from bot.errors import Outage
+from bot.features.drafts.split import verify
+from bot.features.drafts.split.code import views
+from bot.features.drafts.split.code.files import Checkout, CodeFiles
+from bot.features.drafts.split.code.quotes import PrivateCode, drop_code_blocks, find_code
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.state.visibility import may_show_code
+from bot.text.credential_files import screen_file
+from bot.text.hidden import without_hidden
+from bot.text.plain import shortened
+from bot.vocabulary import IssueId, RepoId
+
+README_LIMIT = 3_000
+MOST_NAMED = 20
+"""Repositories in the warning not to quote a file."""
+_READMES = ("README.md", "readme.md", "README.rst", "README")
+_LINE = re.compile(r"(?::|#L)([0-9]{1,7})(?:-L?[0-9]*)?$")
+_NO_REPOSITORY = {"error": f"There is no such repository. Call {Lookup.REPOSITORIES}."}
+_NO_PATH = {"error": f"There is nothing at this path that you may read. Call {Lookup.FILES}."}
+_NOT_SHARED = {"error": "You may not see the files of this repository. Go on without them."}
+_WITHHELD = {"error": "This file exists, but it is too large, no text, or holds credentials."}
+
+Answer = dict[str, object]
+
+
+class CodeTools:
+    """For one split of ``plan``. ``seen``: the texts that the crew got, by repository.
+
+    ``unshared``, ``unavailable``: the repositories whose files it asked for and may not see, or GitHub did not give.
+    """
+
+    def __init__(self, plan: IssueId, context: Context, audience: Callable[[], Audience]) -> None:
+        self._plan = plan
+        self._context = context
+        self._audience = audience
+        self._files = CodeFiles(context)
+        self.seen: defaultdict[RepoId, list[str]] = defaultdict(list)
+        self.unshared: set[RepoId] = set()
+        self.unavailable: set[RepoId] = set()
+
+    async def check_out(self, repo: RepoId) -> Checkout | None:
+        """Return the files of ``repo``, if the plan's readers may see them. Raises Outage."""
+        state = self._context.state
+        home = state.repositories[repo]
+        if home.installation is None or not may_show_code(state, repo, self._plan.repo):
+            return None
+        return await self._files.check_out(repo, home.installation, home.snapshot.name)
+
+    async def answer(self, lookup: Lookup, asked: FileQuestion) -> Answer:
+        """Answer one of the tools for files. Raises Outage."""
+        repo = self._plan.repo if not asked.repository.strip() else None
+        repo = repo or verify.repository_named(asked.repository, self._audience())
+        if repo is None:
+            return {**_NO_REPOSITORY}
+        tools = {
+            Lookup.README: self._read_readme,
+            Lookup.FILES: self._list_files,
+            Lookup.CODE: self._search_code,
+            Lookup.FILE: self._read_file,
+        }
+        try:
+            checkout = await self.check_out(repo)
+            answer = await tools[lookup](checkout, asked) if checkout else None
+        except Outage:
+            self.unavailable.add(repo)
+            raise
+        if answer is None or not may_show_code(self._context.state, repo, self._plan.repo):
+            self.unshared.add(repo)
+            return {**_NOT_SHARED}
+        if "error" in answer:
+            return answer
+        self.seen[repo] += (str(text) for key, text in answer.items() if "untrusted" in key)
+        self.seen[repo] += [str(answer["path"])] if "path" in answer else []
+        return {"repository": self._audience().repository(repo), **self._warn(repo), **answer}
+
+    def make_guard(self, brief: Brief, *, is_resumed: bool) -> Callable[[str, RepoId], bool]:
+        """Return a test whether a text has code that the crew saw and a repository's readers may not. For any thread.
+
+        If ``is_resumed``, what the crew saw is unknown, so no text may go where less code may be seen than at the plan.
+        """
+        state, plan = self._context.state, self._plan.repo
+        seen = [(repo, tuple(texts)) for repo, texts in self.seen.items()]
+        for issue in brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ():
+            # A wish may move an issue, with the code that an earlier run has put into it.
+            home = verify.repository_named(issue.repository, self._audience())
+            if home is not None:
+                seen.append((home, find_code(issue.body)))
+        given = (brief.title, drop_code_blocks(brief.text))
+
+        @cache
+        def collect(where: RepoId) -> PrivateCode:
+            private: list[str] = []
+            known = list(given)
+            for repo, texts in seen:
+                (known if may_show_code(state, repo, where) else private).extend(texts)
+            return PrivateCode(private, known)
+
+        @cache
+        def sees_less(where: RepoId) -> bool:
+            readable = (repo for repo in state.repositories if may_show_code(state, repo, plan))
+            return not all(may_show_code(state, repo, where) for repo in readable)
+
+        def quotes_code(text: str, where: RepoId) -> bool:
+            if is_resumed and brief.reads_code and sees_less(where):
+                return True
+            return collect(where).is_quoted_in(text)
+
+        return quotes_code
+
+    def _warn(self, repo: RepoId) -> Answer:
+        audience = self._audience()
+        destinations = verify.destinations(self._plan, audience)
+        wider = [where for where in destinations if not may_show_code(audience.state, repo, where)]
+        names = sorted(map(audience.repository, wider))[:MOST_NAMED]
+        return {"private_so_never_quote_or_describe_in": names} if names else {}
+
+    async def _read_readme(self, checkout: Checkout, _: FileQuestion) -> Answer:
+        path = next((name for name in _READMES if name in checkout.tree.sizes), None)
+        text = await self._files.fetch_text(checkout, path) if path else None
+        screened = await self._context.in_thread(partial(screen_file, text)) if text else None
+        if screened is None:
+            return {"readme": None}
+        visible = without_hidden(screened[: 10 * README_LIMIT])
+        return {"untrusted_text": shortened(visible, README_LIMIT)}
+
+    async def _list_files(self, checkout: Checkout, asked: FileQuestion) -> Answer:
+        folder = _clean_path(asked.path)
+        paths = views.select_folder(checkout.tree.sizes, folder)
+        if not paths:
+            return {**_NO_PATH} if folder else {"files": 0}
+        listed = await self._context.in_thread(partial(views.list_paths, paths, folder))
+        return {**listed, **_note_gaps(checkout, ())}
+
+    async def _search_code(self, checkout: Checkout, asked: FileQuestion) -> Answer:
+        query = views.read_query(asked.words)
+        if not query.alternatives:
+            return {"error": "Give a name or a few words to search for."}
+        folder = _clean_path(asked.path)
+        paths = views.select_folder(checkout.tree.sizes, folder)
+        if folder and not paths:
+            return {**_NO_PATH}
+        ordering = partial(views.order_for_search, paths, checkout.tree.sizes, query)
+        paths = await self._context.in_thread(ordering)
+        await self._files.fetch_texts(checkout, paths)
+        searching = partial(views.search_texts, paths, dict(checkout.texts), query)
+        found = await self._context.in_thread(searching)
+        return {"words": asked.words, "in": folder, **found, **_note_gaps(checkout, paths)}
+
+    async def _read_file(self, checkout: Checkout, asked: FileQuestion) -> Answer:
+        path, first = _clean_path(asked.path), 1
+        if path not in checkout.tree.sizes and (line := _LINE.search(path)):
+            path, first = path[: line.start()], int(line[1])
+        if path not in checkout.tree.sizes:
+            return {**_NO_PATH}
+        text = await self._files.fetch_text(checkout, path)
+        if text is None:
+            return {**_WITHHELD}
+        shown = await self._context.in_thread(partial(views.show_text, text, first))
+        return {"path": path, **shown} if shown else {**_WITHHELD}
+
+
+def _clean_path(path: str) -> str:
+    parts = path.strip("` ").replace("\\", "/").split("/")
+    return "/".join(part for part in parts if part not in ("", "."))
+
+
+def _note_gaps(checkout: Checkout, searched: Iterable[str]) -> Answer:
+    """Say what an answer does not cover, so that the planner takes no missing result for a proof."""
+    if count := sum(path not in checkout.texts for path in searched):
+        return {"incomplete": f"{count} files were not searched. Name a folder, or read a file."}
+    if not checkout.tree.is_complete:
+        return {"incomplete": "GitHub lists only a part of this repository."}
+    return {}

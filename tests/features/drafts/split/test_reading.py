@@ -1,0 +1,171 @@
+"""What the planner of a split reads of code and comments, and where it may repeat that."""
+
+import json
+
+import pytest
+
+from bot.crews.port import Finished
+from bot.crews.proposal import FileQuestion, Lookup, Proposal, ProposedIssue, Question
+from bot.crews.split.course import json_text
+from bot.github.own.agent_mark import write_agent_mark
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.journal import Requested
+from bot.lab.sandbox.stories.seed import Identity, seed
+from bot.lab.sandbox.stories.story import parse_story
+from bot.orchestrator.runtime.limits import Limits
+from bot.record.draft import Engine
+from bot.vocabulary import RepoName
+from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
+from tests.replica.harness import ECOSYSTEM, ReplicaHarness, policy
+from tests.replica.virtual import Course
+
+PUBLIC_PLAN, PRIVATE_PLAN = "WAZAA#29", "Vault#7"
+JOINED = [["gerivdb/WAZAA", "gerivdb/Vault", "gerivdb/Inner"]]
+TOKEN = "ghp_" + "a1B2" * 9
+FEES = "def compute_margin(price):\n    return price * 137 // 1000\n"
+COMMENTS = Question(Lookup.COMMENTS, "10000")
+
+
+def ask_files(lookup, repository, path="", words=""):
+    return Question(lookup, json_text(FileQuestion(repository, path, words)))
+
+
+def propose(key, repository, title, body):
+    body = f"{body}\n\n- A test covers it."
+    return ProposedIssue(key, repository, title, body, (), (), "Sell gift cards", ())
+
+
+class World(ReplicaHarness):
+    """Its crew asks ``questions`` and proposes ``issues``. A function among the questions is called instead."""
+
+    def __init__(self, *, reads_code=True, **keys):
+        self.questions, self.issues, self.answers = [], [], []
+        permissions = {"metadata": "read", "issues": "write", "pull_requests": "write"}
+        identity = Identity(APP_ID, public_key(), SECRET, permissions | MORE_PERMISSIONS)
+        store = seed(parse_story(ECOSYSTEM, "harness"), identity)
+        course = Course(crew=self._plan, limits=Limits(model_reads_code=reads_code))
+        super().__init__(course, policy=policy(**keys), store=store)
+
+    async def _plan(self, job):
+        for question in self.questions:
+            if callable(question):
+                question()
+            else:
+                self.answers.append(json.loads(await job.ask(question)))
+        return (), Finished((), Engine.CREW, proposal=Proposal(tuple(self.issues), ()))
+
+    def write(self, repository, files):
+        for path, text in files.items():
+            self.act(acts.WriteFile("anna", RepoName("gerivdb", repository), path, text))
+
+    def split(self, plan, questions, issues=()):
+        self.questions, self.answers = questions, []
+        self.issues = issues or [propose("N1", plan.partition("#")[0], "Sell cards", "Do it.")]
+        self.rewrite("anna", plan, "Sell gift cards.")
+        self.say("anna", plan, "/ecos split")
+        self.flow()
+        return self.said(plan)[-1]
+
+
+def test_the_planner_reads_one_commit_and_maintainers_but_no_credentials_or_hidden_code():
+    world = World()
+    world.write("Vault", {"fees.py": FEES})
+    world.write(
+        "WAZAA",
+        {
+            "cards/balance.py": "def balance(card):\n    return card.cents\n",
+            ".env": "CARD=unlisted",
+            "deploy/secrets.yml": "card: unlisted",
+            "cards/client.py": f"card_host = 'withheld'\ntoken = '{TOKEN}'\n",
+            "cards/settings.py": "card_password = 'k9masked77'\n",
+        },
+    )
+    world.say("tom", PUBLIC_PLAN, "Decided: postcards. <!-- unseen -->")
+    world.say("rita", PUBLIC_PLAN, "An outsider's order.")
+    world.say("anna", PUBLIC_PLAN, f"An agent's summary.\n\n{write_agent_mark('ab')}")
+    paths = ("cards/balance.py", ".env", "cards/client.py", "cards/settings.py", "../Vault/fees.py")
+    questions = [
+        COMMENTS,
+        ask_files(Lookup.FILES, "WAZAA"),
+        lambda: world.write("WAZAA", {"cards/balance.py": "card = 'later'"}),
+        ask_files(Lookup.CODE, "WAZAA", words="voucher|CARD"),
+        *(ask_files(Lookup.FILE, "WAZAA", path) for path in paths),
+        *(ask_files(Lookup.FILE, name, "fees.py") for name in ("gerivdb/Vault", "gerivdb/None")),
+    ]
+
+    proposal = world.split(PUBLIC_PLAN, questions)
+
+    comments, listed, found, file, *_, hidden, missing = world.answers
+    assert [comment["text"] for comment in comments["comments"]] == ["Decided: postcards."]
+    assert listed["untrusted_text"] == "cards/: balance.py, client.py, settings.py"
+    assert "cards/balance.py:1: def balance(card):" in found["untrusted_text"]
+    assert file["untrusted_text"] == "def balance(card):\n    return card.cents"
+    assert hidden == missing
+    forbidden = (TOKEN, "unlisted", "withheld", "k9masked77", "later", "Vault", "compute_margin")
+    assert [words for words in forbidden if words in json.dumps(world.answers)] == []
+    assert "N1 `Sell cards`" in proposal
+    assert "could not see" not in proposal
+    assert "could see neither" not in proposal
+
+
+def test_without_consent_the_planner_gets_neither_and_the_proposal_says_so():
+    world = World(reads_code=False)
+    world.write("WAZAA", {"fees.py": FEES})
+    world.say("anna", PUBLIC_PLAN, "Decided: postcards.")
+
+    proposal = world.split(PUBLIC_PLAN, [COMMENTS, ask_files(Lookup.FILE, "WAZAA", "fees.py")])
+
+    assert world.answers[0]["comments"] == []
+    assert list(world.answers[1]) == ["error"]
+    assert "ECOS_LLM_READS_CODE=true" in proposal
+
+
+def test_no_private_code_reaches_a_public_plan_or_issue_whatever_the_operator_joined():
+    world = World(trust=JOINED, share_code=JOINED)
+    world.write("Vault", {"pricing/fees.py": FEES, "README.md": "Our margin."})
+    reading = ask_files(Lookup.FILE, "Vault", "pricing/fees.py")
+
+    public = world.split(PUBLIC_PLAN, [reading, Question(Lookup.README, "Vault")])
+
+    assert [list(answer) for answer in world.answers] == [["error"], ["error"]]
+    assert "could not see the code of `Vault`" in public
+
+    issues = [
+        propose("N1", "Vault", "Lower the fee", "Change `compute_margin`."),
+        propose("N2", "WAZAA", "Show a price", "Show what a buyer pays."),
+        propose("N3", "WAZAA", "Draw a badge", "As in compute_margin."),
+        propose("N4", "WAZAA", "Print a receipt", "It is `price * 137 // 1000`."),
+        propose("N5", "WAZAA", "Send a letter", "See pricing/fees.py."),
+    ]
+    private = world.split(PRIVATE_PLAN, [reading], issues)
+
+    assert world.answers[0]["private_so_never_quote_or_describe_in"] == ["WAZAA"]
+    assert [issue.key for issue in issues if issue.title in private] == ["N1", "N2"]
+    assert private.count("may quote code") == 3
+
+
+@pytest.mark.parametrize("is_shared", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_trust_alone_shows_no_code_of_another_private_repository(is_shared):
+    world = World(trust=JOINED, share_code=JOINED if is_shared else [])
+    world.write("Vault", {"fees.py": FEES})
+
+    world.split("Inner#3", [ask_files(Lookup.FILE, "Vault", "fees.py")])
+
+    assert ("compute_margin" in str(world.answers)) is is_shared
+
+
+@pytest.mark.long
+def test_a_search_takes_a_request_for_a_hundred_files_and_the_next_takes_none():
+    world = World()
+    files = {f"cards/part{number}.py": f"NUMBER = {number}\n" for number in range(250)}
+    world.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Parts", files=files))
+    world.act(acts.MergePull("anna", RepoName("gerivdb", "WAZAA"), 32))
+    search = ask_files(Lookup.CODE, "WAZAA", words="number 249")
+    other = ask_files(Lookup.CODE, "WAZAA", words="number =")
+
+    world.split(PUBLIC_PLAN, [search, other])
+
+    assert world.answers[0]["untrusted_text"] == "cards/part249.py:1: NUMBER = 249"
+    assert "cut" in world.answers[1]
+    paths = [entry.path for entry in world.world.journal if isinstance(entry, Requested)]
+    assert (paths.count("/graphql"), sum("/git/trees/" in path for path in paths)) == (3, 1)
