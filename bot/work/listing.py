@@ -81,18 +81,21 @@ class _Reader:
         return self._listing
 
     def _has_own_issues(self, added: Mapping[int, list[IssueId]]) -> bool:
-        """Whether people track the work by issues that are no steps. The steps may then describe the same work."""
+        """Whether people track the work by items that are no steps. The steps may then describe the same work."""
         state = self._graph.state
         paired = {item for items in added.values() for item in items}
         if paired - self._listing.matched:  # A split has filed issues for the plan's lines.
             return False
+        if {*self._near.parts, *self._near.served_by} - paired:
+            return True
+        # A pull request that is only listed is often history.
         listed = (
             item
             for entry in self._known.entries
             for item in entry.items
             if self._may_be_part(item, entry)
         )
-        others = filter(None, map(state.items.get, {*self._near.parts, *listed} - paired))
+        others = filter(None, map(state.items.get, set(listed) - paired))
         return any(item.kind is ItemKind.ISSUE for item in others)
 
     def _add_entry(self, position: int, entry: PlanEntry, unnamed: list[IssueId]) -> None:

@@ -164,3 +164,13 @@ def test_steps_are_no_pieces_beside_issues_that_people_listed():
     world.flow()
 
     assert world.counts() == (1, 0)
+
+
+@long
+def test_steps_are_no_pieces_beside_work_that_implements_the_plan():
+    world = World()
+    world.rewrite("anna", HERE, "## Steps\n1. Measure\n2. Saw")
+    world.rewrite("anna", "FLUENCE#20", f"Implements {HERE}")
+    world.flow()
+
+    assert world.counts() == (1, 0)
