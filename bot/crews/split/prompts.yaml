@@ -86,7 +86,7 @@ planner:
       with its repository, and do not use keys.
     - skills: at most two, those of the team if it has any; empty if anybody can do it.
     - needs: the keys, and the existing open items, without which it cannot be built or pass its tests. Never the plan.
-    - quote: one phrase, copied exactly from the plan, that asks for this work; the nearest one if a comment does.
+    - quote: one phrase, copied exactly from the plan or a comment, that asks for this work.
     - lines: the open lines that it covers; empty if only prose asks for it.
 
     If open issues of the plan exist already, list in dependencies what they must wait for among each other and do not

@@ -22,7 +22,7 @@ from bot.crews.proposal import (
     Proposal,
     Question,
 )
-from bot.crews.split.course import json_text
+from bot.crews.split.course import Remark, json_text
 from bot.crews.strict_json import noun_of
 from bot.errors import Outage
 from bot.features.drafts.split import paths, verify
@@ -119,6 +119,7 @@ class Lookups(Passages):
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._index: Index[IssueId] | None = None
         self._asked = 0
+        self._made_remarks: set[Remark] = set()
         self._listed: set[InstallationId] = set()
         self._descriptions: dict[RepoId, str] = {}
         self._without_issues: set[RepoId] = set()
@@ -260,7 +261,11 @@ class Lookups(Passages):
         problems: list[object] = [*map(self._advice, found.problems)]
         problems += advise_on_dependencies(found.dependencies, self._plan, self._audience())
         if self._context.limits.model_reads_code:  # they tell which files exist
-            problems += (await self._check_paths(proposal)).remarks
+            remarks = (await self._check_paths(proposal)).remarks
+            problems += (remark for remark in remarks if remark not in self._made_remarks)
+            self._made_remarks.update(
+                remarks
+            )  # ecos mends what remains, and the critic gets its turn
         return {"problems": problems[: 4 * MOST_ISSUES]}
 
     async def _search(self, words: str) -> object:

@@ -5,7 +5,15 @@ from dataclasses import replace
 import pytest
 
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import LeftOut, Proposal, Revision, Verdict, apply_revision
+from bot.crews.proposal import (
+    LeftOut,
+    Lookup,
+    Proposal,
+    Question,
+    Revision,
+    Verdict,
+    apply_revision,
+)
 from bot.crews.split.course import json_text
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.paths import check_paths
@@ -14,6 +22,7 @@ from bot.github.tree import Tree
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, Engine
 from bot.vocabulary import RepoName
+from tests.features.drafts.split import test_reading as reading
 from tests.features.drafts.split.test_split import FIRST, HERE, PLAN, WAZAA, World, long, proposed
 from tests.replica.virtual import Course
 
@@ -183,3 +192,18 @@ def test_an_approval_is_refused_if_issues_were_turned_off():
 
     assert "N1: Its repository has issues turned off" in world.tell("/ecos approve")
     assert world.filed() == []
+
+
+@pytest.mark.parametrize("reads_code", [False, pytest.param(True, marks=long)])
+def test_only_a_planner_that_may_read_code_hears_of_wrong_paths_and_only_once(reads_code):
+    world = reading.World(reads_code=reads_code)
+    world.write("WAZAA", {"cards/balance.py": "pass"})
+    issue = reading.propose("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")
+    done = LeftOut("Sell gift cards", "It is there.", Verdict.DONE, ("WAZAA:gone.py",))
+    check = Question(Lookup.CHECK, json_text(Proposal((issue,), (done,))))
+
+    text = world.split(HERE, [check, check], [issue])
+
+    first, second = ([found["key"] for found in answer["problems"]] for answer in world.answers)
+    assert (first, second) == (["N1", "Sell gift cards"] if reads_code else [], [])
+    assert "`src/balance.py` (new)" in text
