@@ -7,6 +7,7 @@ from bot.errors import UserMistake
 from bot.features.drafts.plan_files.arguments import PlanText
 from bot.features.drafts.plan_files.defusing import defuse
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits, keep_outline
+from bot.features.drafts.plan_header import is_plan
 from bot.github.writes.marker import digest
 from bot.text.hidden import without_escapes
 from bot.text.markdown.document import Block
@@ -14,7 +15,6 @@ from bot.text.markdown.lists import find_heading_level, show_piece
 from bot.text.markdown.reader import read
 from bot.text.plain import plain
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.header import is_plan
 from bot.text.secrets import Secrets
 
 TITLE_LIMIT = 200

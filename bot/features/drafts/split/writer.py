@@ -9,9 +9,9 @@ from bot.crews.findings import counts
 from bot.crews.matching import alike
 from bot.crews.port import Finished
 from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal
+from bot.features.drafts.plan_header import find_awaited_plans
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.by_lines import LineSplitter
 from bot.features.drafts.split.left_out import show_words, write_left_out
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.split.texts import TEXTS
@@ -25,6 +25,7 @@ from bot.features.drafts.split.verify import (
     verify,
 )
 from bot.features.drafts.split.wish import list_unticked
+from bot.features.drafts.split.without_model.by_lines import LineSplitter
 from bot.features.drafts.split.wording import find_addresses, find_outside_addresses
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say import mermaid
@@ -32,7 +33,6 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, Engine
 from bot.state.feature_tables.plans import ENTRIES
 from bot.text.markdown.blocks import line_at
-from bot.text.plan.header import find_awaited_plans
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.listing import read_listing

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from bot.crews.brief import WORDS_LIMIT
 from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, ProposedIssue
 from bot.features.drafts.split.left_out import show_words
-from bot.features.drafts.split.line_order import LineOrder
 from bot.features.drafts.split.texts import TEXTS
-from bot.features.drafts.split.titles import title_of, write_inert
 from bot.features.drafts.split.verify import MOST_NEEDS, destinations, repository_named
+from bot.features.drafts.split.without_model.line_order import LineOrder
+from bot.features.drafts.split.without_model.titles import title_of, write_inert
 from bot.orchestrator.say.audience import Audience
 from bot.text.entries import Entry, EntryKind
 from bot.text.markdown.reader import read

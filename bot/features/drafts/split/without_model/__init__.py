@@ -1,0 +1,1 @@
+"""Makes the issues of a split from the lines of its plan."""
