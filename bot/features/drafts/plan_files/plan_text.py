@@ -7,7 +7,7 @@ from bot.errors import UserMistake
 from bot.features.drafts.plan_files.arguments import PlanText
 from bot.features.drafts.plan_files.defusing import defuse
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits, keep_outline
-from bot.features.drafts.plan_header import is_plan
+from bot.features.drafts.split.plan_header import is_plan
 from bot.github.writes.marker import digest
 from bot.text.hidden import without_escapes
 from bot.text.markdown.document import Block

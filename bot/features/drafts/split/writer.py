@@ -9,11 +9,11 @@ from bot.crews.findings import counts
 from bot.crews.matching import alike
 from bot.crews.port import Finished
 from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal
-from bot.features.drafts.plan_header import find_awaited_plans
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.left_out import show_words, write_left_out
 from bot.features.drafts.split.lookups import open_lines
+from bot.features.drafts.split.plan_header import find_awaited_plans
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import (
     Checked,
