@@ -1,7 +1,7 @@
 """The calls that list and read the files of a default branch."""
 
-from bot.github import tree
-from bot.github.contents import contents_call, read_contents
+from bot.github.files import tree
+from bot.github.files.contents import contents_call, read_contents
 from bot.github.port import Answer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port

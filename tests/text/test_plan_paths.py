@@ -1,6 +1,6 @@
 """Which paths are taken for plans."""
 
-from bot.text.plan_paths import is_plan_path
+from bot.text.plan.paths import is_plan_path
 
 PLANS = """
 PRD/PRD-004-panier.md

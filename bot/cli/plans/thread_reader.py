@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from bot.cli.client.dry_run import DryRun, at_once
 from bot.config.repository_file import config_file
 from bot.github import listing, reader
-from bot.github.contents import contents_call, read_contents
+from bot.github.files.contents import contents_call, read_contents
 from bot.github.listing import CommentRead
 from bot.github.objects import GHOST, ItemRead
 from bot.github.port import Call, Outcome

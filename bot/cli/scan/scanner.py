@@ -12,7 +12,7 @@ from bot.cli.scan.repositories import Found, Repositories
 from bot.config.repository_file import config_file
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.features.plan_finder.listing import fetch_change, is_listed
-from bot.github.contents import contents_call, read_contents
+from bot.github.files.contents import contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
 from bot.github.reader import InstallationRead, NotOffered

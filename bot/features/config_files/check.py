@@ -9,7 +9,7 @@ from typing import Any
 
 from bot.config.repository_file import FileRead, read_file
 from bot.frozen import dataclass
-from bot.github.contents import contents_call, read_body
+from bot.github.files.contents import contents_call, read_body
 from bot.github.objects import Shape, parse
 from bot.github.port import Call
 from bot.github.writes.check_run import (

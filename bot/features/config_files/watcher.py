@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from bot.config.repository_file import config_file
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.github.contents import contents_call, read_contents
+from bot.github.files.contents import contents_call, read_contents
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach

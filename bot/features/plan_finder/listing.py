@@ -3,11 +3,11 @@
 from dataclasses import replace
 
 from bot.features.plan_finder.facts import FILE_LISTS, FileList, Gap, PlanFilesListed
+from bot.github.files.tree import read_tree, tree_call
 from bot.github.reader import NotOffered
-from bot.github.tree import read_tree, tree_call
 from bot.orchestrator.sync.survey import Send
 from bot.state.model import State
-from bot.text.plan_paths import is_plan_path
+from bot.text.plan.paths import is_plan_path
 from bot.vocabulary import Instant, IssueId, RepoId
 
 MOST_FILES = 200

@@ -15,7 +15,7 @@ from bot.text.plan import columns
 from bot.text.plan.numbering import PHASE, TAG, read_task_number
 from bot.text.plan.places import Place
 from bot.text.plan.steps import MARK, read_phase_name
-from bot.text.plan_table import is_dependency_column
+from bot.text.plan.table import is_dependency_column
 from bot.text.relations import folded, unaccented
 
 _SIDE_BY_SIDE = re.compile(r"\b(?:user story|parallel\w*|independ\w+|any ?time)\b")

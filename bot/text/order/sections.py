@@ -11,7 +11,7 @@ from bot.text.markdown.inline import Kind
 from bot.text.markdown.lists import find_heading_level, find_marker, is_introduction, show_piece
 from bot.text.mentions import sightings
 from bot.text.order.ids import spell_out_ids
-from bot.text.plan_table import is_dependency_column
+from bot.text.plan.table import is_dependency_column
 from bot.text.relations import Grammar, unaccented
 from bot.text.sentences.tables import column_of, tables_of
 

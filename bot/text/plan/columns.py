@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from bot.text.markdown.document import Line
 from bot.text.plan.places import Cell
-from bot.text.plan_table import is_dependency_column
+from bot.text.plan.table import is_dependency_column
 from bot.text.relations import folded
 
 WORK = re.compile(

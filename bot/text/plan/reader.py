@@ -30,8 +30,8 @@ from bot.text.plan.nesting import (
 from bot.text.plan.numbering import TASK_ID, find_section_numbers
 from bot.text.plan.places import list_body_lines, place_lines
 from bot.text.plan.steps import DONE_STATUS, Steps, find_steps, is_one_task
+from bot.text.plan.table import is_tracking_table, table_rows
 from bot.text.plan.topics import LABEL, PLAIN, Topics, introduces_criteria
-from bot.text.plan_table import is_tracking_table, table_rows
 from bot.text.relations import Grammar
 from bot.text.roles import Named, Role, find_alternatives, is_statement, roles
 from bot.text.sentences.above import drop_lead_ins

@@ -14,7 +14,7 @@ from bot.text.plan import columns
 from bot.text.plan.front_matter import FrontMatter
 from bot.text.plan.numbering import PHASE
 from bot.text.plan.places import Place
-from bot.text.plan_table import is_dependency_column
+from bot.text.plan.table import is_dependency_column
 from bot.text.relations import folded
 
 _OPEN_MARK = re.compile(r"[⬜☐🔲◻□]|\[[ ~/-]\] ")

@@ -22,7 +22,7 @@ from bot.record.inbound import (
 from bot.record.policy import PATHS
 from bot.record.snapshots import RunKind
 from bot.record.text import Place
-from bot.text.plan_paths import is_plan_path
+from bot.text.plan.paths import is_plan_path
 from bot.vocabulary import IssueId
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull

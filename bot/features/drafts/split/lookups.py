@@ -34,8 +34,8 @@ from bot.features.drafts.split.verify import Flaw, Problem, Verified
 from bot.features.drafts.stamps import work_of
 from bot.features.drafts.writers import briefing
 from bot.github import reader
+from bot.github.files.tree import Tree
 from bot.github.port import Call
-from bot.github.tree import Tree
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.crews.split.course import Remark
-from bot.github.tree import Tree
+from bot.github.files.tree import Tree
 
 MOST_FILES = 5
 """That show one line to be done."""

@@ -18,7 +18,7 @@ from bot.crews.split.course import json_text
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.paths import check_paths
 from bot.features.drafts.split.wording import are_told_apart
-from bot.github.tree import Tree
+from bot.github.files.tree import Tree
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, Engine
 from bot.vocabulary import RepoName

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from bot.config.plain_text import NotText, decoded
 from bot.features.drafts.plan_files.master_issue import PlanFile
 from bot.features.drafts.plan_files.plan_text import build_plan_text, refuse
-from bot.github.contents import MOST_SENT, contents_call, read_contents
+from bot.github.files.contents import MOST_SENT, contents_call, read_contents
+from bot.github.files.tree import newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
-from bot.github.tree import newest_commit_call, read_newest_commit
 from bot.state.model import Repository
 from bot.vocabulary import RepoId
 

@@ -7,9 +7,9 @@ import codecs
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
-from bot.github import tree
-from bot.github.contents import contents_call, read_contents
-from bot.github.tree import Tree
+from bot.github.files import tree
+from bot.github.files.contents import contents_call, read_contents
+from bot.github.files.tree import Tree
 from bot.orchestrator.runtime.context import Context
 from bot.text.credential_files import may_hold_credentials
 from bot.vocabulary import InstallationId, RepoId, RepoName
