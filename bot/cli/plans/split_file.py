@@ -25,9 +25,9 @@ OPTIONS = (
 HELP = """In place of an item, name a plan file: ecos makes a master issue from it, or updates that.
 
 \b
-  ecos split api:docs/plan.md
-  ecos split https://github.com/acme/api/blob/main/docs/plan.md
-  ecos split plan.md --repository api"""
+  ecos split api:plans/cards.md
+  ecos split https://github.com/acme/api/blob/main/plans/cards.md
+  ecos split cards.md --repository api"""
 
 
 def split_file(

@@ -19,6 +19,7 @@ from bot.state.feature_tables.claims import marked
 from bot.state.model import State
 from bot.state.repo_settings import settings_for
 from bot.state.visibility import may_know
+from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, RepoId, TextId
 
@@ -94,14 +95,13 @@ def write_description(file: PlanFile, issue: MasterIssue | None, state: State, p
 
 def _name_source(file: PlanFile, repo: RepoId, state: State, pages: str) -> str:
     """Link the version that was read. A local file, or one in a hidden repository, gets only its name."""
-    name, address = PurePosixPath(file.path).name, ""
+    name = quoted(PurePosixPath(file.path).name)
     if file.commit and file.home is not None and may_know(state, file.home, repo):
         home = state.repositories[file.home].snapshot.name
-        name, address = file.path, f"{pages}/{home}/blob/{file.commit}/{quote(file.path)}"
+        name = f"[{quoted(file.path)}]({pages}/{home}/blob/{file.commit}/{quote(file.path)})"
     language = settings_for(state, state.repositories[repo].snapshot).language
     return TEXTS[language].source(
-        name=name,
-        address=Markdown(address),
+        name=Markdown(name),
         version=(file.commit or file.plan.version)[:7],
         is_outline=file.plan.is_outline,
         is_cut=file.plan.is_cut,

@@ -24,7 +24,7 @@ async def read_plan_file(
     if installation is None:
         raise refuse(path, f"ecos is not installed in {name}")
     if {"", ".", ".."}.intersection(path.split("/")):
-        raise refuse(path, "write the path from the repository's root, such as docs/plan.md")
+        raise refuse(path, "write the path from the repository's root, such as plans/cards.md")
     for ref, file_path in _list_readings(path) if has_ref else ((None, path),):
         commit = read_newest_commit(await github.send(newest_commit_call(installation, name, ref)))
         if commit is None:
