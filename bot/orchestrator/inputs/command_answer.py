@@ -49,6 +49,11 @@ class Speaker:
         """Whether ecos has answered the command already: another installation, or this one before a restore."""
         return self.late is not None and self.late.earlier is not EarlierAnswer.NONE
 
+    @property
+    def has_run(self) -> bool:
+        """Whether that earlier answer said that the command ran."""
+        return self.late is not None and self.late.earlier is EarlierAnswer.RAN
+
     def is_before(self, later: Instant) -> bool:
         """Whether the command is read late, and was written before the time ``later``."""
         return self.late is not None and self.at < later
@@ -161,7 +166,8 @@ def item_meant(
 ) -> IssueId | MistakeNoted:
     """The item that ``command`` names in ``slot``; without a name, the thread's item.
 
-    An item that may not be named here gets the same answer as one that does not exist.
+    An item that may not be named here gets the same answer as one that does not exist. So does one that is out of
+    reach, unless the command has run already: then it gets no answer, and its effect must not be lost.
     """
     if mention is None:
         lacking = MistakeNoted(MistakeKind.MISSING_ARGUMENT, None, row_of(command).name, slot.value)
@@ -171,7 +177,7 @@ def item_meant(
     if found is None or found[1] not in situation.known.items:
         return none
     repository, item = found
-    if situation.known.is_out_of_reach(item.repo):
+    if situation.known.is_out_of_reach(item.repo) and not speaker.has_run:
         return none
     here = speaker.repository
     if here and not may_name(

@@ -30,15 +30,14 @@ def refuse(command: Command, speaker: Speaker, situation: Situation) -> NotRun |
         return None
     if late.earlier is EarlierAnswer.FAILED and row_of(command).acting:
         return NotRun(Hindrance.OVERRULED, name)  # by the answer that it got
-    has_run = late.earlier is EarlierAnswer.RAN
-    if late.age >= OLDEST and not has_run:
+    if late.age >= OLDEST and not speaker.has_run:
         return NotRun(Hindrance.TOO_OLD, name)
     if subject.lasts is not None and late.age >= subject.lasts:
         return NotRun(Hindrance.TIME_OVER, name)
     if any(is_overruled(ran, situation.known) for ran in record(command, speaker, situation)):
         return NotRun(Hindrance.OVERRULED, name)
     hindrances = set(subject.hindered_by)
-    if has_run and subject.is_lasting:
+    if speaker.has_run and subject.is_lasting:
         hindrances.discard(Hindrance.CLOSED)
     if subject.revoked_by is not None:
         hindrances.add(Hindrance.OVERRULED)

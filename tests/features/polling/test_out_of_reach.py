@@ -408,3 +408,19 @@ def test_the_undoing_of_a_split_waits_for_the_repository_of_a_part(monkeypatch):
     laptop.catch_up().start_with(wide).catch_up().catch_up()
 
     assert laptop.state.items[part].state is ItemState.CLOSED
+
+
+def test_commands_that_ran_before_a_restore_count_although_they_name_it(monkeypatch):
+    laptop = Laptop(monkeypatch)
+    backup = laptop.state.applied
+    laptop.say("tom", OTHER, f"/ecos link {LOCKS} as uses")
+    laptop.say("tom", CHORE, f"/ecos unlink {KEYS}")
+    links, replies = laptop.catch_up().links(), laptop.said(OTHER)
+    assert (OTHER, "uses", LOCKS) in links
+
+    laptop.token = narrow
+    laptop.sleep(DAY)
+    laptop.restore(backup, laptop.own_writes).catch_up()
+    laptop.start_with(wide).catch_up()
+
+    assert (laptop.links(), laptop.said(OTHER)) == (links, replies)
