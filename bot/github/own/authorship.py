@@ -11,7 +11,7 @@ from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, UserId
 
 ARRIVES = Duration(60_000)
-"""A write is on GitHub within this time, or never."""
+"""A write is on GitHub within this time, unless its sender falls asleep."""
 
 
 class Writer(Enum):
@@ -77,7 +77,8 @@ class Authorship:
         if self._has_its_id(shown) or self._proves(shown, holder):
             self.note(shown)
             return Writer.ECOS
-        foreign = seal and not holder and seal.intact and shown.created <= seal.at + ARRIVES
+        # Its age does not matter: a laptop can fall asleep between sealing a text and sending it.
+        foreign = seal and not holder and seal.intact
         return Writer.ANOTHER if foreign else Writer.PERSON
 
     def writes_as(self, user: object) -> bool:

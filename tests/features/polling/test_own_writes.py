@@ -8,6 +8,7 @@ from bot.features.claims.tools.arguments import Context, Discovered
 from bot.features.drafts.facts import DraftApproved
 from bot.features.sessions.yjs.store import Store
 from bot.github.own.journal import SCHEMA
+from bot.github.own.seal import sealed
 from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import (
@@ -320,6 +321,15 @@ def test_a_new_data_folder_goes_on_with_the_old_roll_up_and_leaves_its_copy() ->
     assert {origin.comment for origin in harness.state.statements} & {
         one.id for where in (PLAN, CHORE) for one in harness.own_comments(where)
     } == set()
+
+
+def test_a_comment_that_another_ecos_sent_after_its_sleep_is_nobodys_words() -> None:
+    harness = PollingHarness("anna")
+    text = sealed("N1 is filed as #31.", "", b"another key", harness.now, "issues/29/comments")
+    harness.sleep(HOUR)
+    harness.say("anna", PLAN, text)
+    harness.catch_up()
+    assert not harness.links()
 
 
 def test_what_another_ecos_wrote_with_a_token_is_nobodys_words() -> None:
