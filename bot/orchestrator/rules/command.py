@@ -68,12 +68,15 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     origin, text, new = heard.incoming.origin, heard.incoming.text, heard.reading.placed
     if not heard.stands:  # a mistake in a text that was edited since needs no answer
         new = tuple(one for one in new if not isinstance(one.command, syntax.Mistake))
-    is_rivals = is_left_to_rival(heard.incoming.at, situation.known)
-    if is_rivals:  # links and claims are followed in silence; a draft would be made twice
-        new = tuple(placed for placed in new if not _is_about_drafts(placed))
-    if text is None or not new:
+    if text is None:
         return NOTHING
     speaker = _make_speaker(heard, text, repository, situation)
+    is_overdue = speaker.late is not None and not speaker.was_answered
+    is_rivals = is_left_to_rival(heard.incoming.at, is_overdue, situation.known)
+    if is_rivals:  # links and claims are followed in silence; a draft would be made twice
+        new = tuple(placed for placed in new if not _is_about_drafts(placed))
+    if not new:
+        return NOTHING
     answers = [*_answers(new, speaker, situation)]
     silent = silent_until(origin.item, situation.known) > situation.now
     muted = silent and not any(one.in_silence for one in answers)

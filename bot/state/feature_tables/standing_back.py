@@ -55,6 +55,9 @@ def find_take_over(state: State) -> TakeOver:
     return TAKE_OVER.of(state).get(ROW) or TakeOver(Instant(0), Index(0))
 
 
-def is_left_to_rival(written: Instant, state: State) -> bool:
-    """Tell whether another installation answers what was ``written`` then."""
-    return stands_back(state) or written < find_take_over(state).at
+def is_left_to_rival(written: Instant, is_overdue: bool, state: State) -> bool:
+    """Tell whether another installation answers what was ``written`` then.
+
+    ``is_overdue``: GitHub shows no answer, although a running installation would have given one by now.
+    """
+    return stands_back(state) or (written < find_take_over(state).at and not is_overdue)

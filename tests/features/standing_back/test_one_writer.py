@@ -147,6 +147,18 @@ def test_commands_from_before_a_take_over_stay_silent_if_they_are_read_after_it(
 
 
 @long
+def test_a_command_that_the_other_never_answered_is_answered_if_it_is_read_after_a_take_over():
+    first, second = start_two("anna", copied=True)
+    second.say("anna", CHORE, "/ecos link #29 as part-of")
+
+    first.sleep(DAY)
+    take_over(first)
+    first.catch_up().catch_up()
+
+    assert sum(text.startswith("Linked") for text in first.said(CHORE)) == 1
+
+
+@long
 def test_a_restore_from_before_its_own_take_over_is_no_conflict():
     first = PollingHarness("anna")
     backup = first.history.head().index
