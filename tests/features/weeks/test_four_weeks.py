@@ -23,6 +23,7 @@ from tests.features.weeks.people import LINKS, find_issue, is_labelled, list_fac
 from tests.features.weeks.weeks import Weeks, format_time, play_twin
 
 _VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*|<!--.*?-->")
+_REFERENCE = re.compile(r"\b(app|lib|vault)(?:\\#|#35;|/issues/)(\d+)")
 
 
 @pytest.mark.parametrize("seed", range(200 if LONG else 2), ids=lambda seed: f"seed-{seed:03}")
@@ -87,13 +88,14 @@ def check_answers(weeks, answers):
         beginnings = [f"{format_time(at)} {text[:90]}" for at, text in replies]
         told = f"{format_time(deed.at)} {deed} has {faces} and {beginnings}"
         times = (answered, *(at for at, _ in replies))
-        has_two_writers = any(weeks.unnoticed.overlaps(at, at) for at in times)
+        has_two_writers = any(weeks.had_two_writers(at) for at in times)
         is_proposed_anew = deed.what == "split" and weeks.lost.overlaps(deed.at, answered)
         assert 1 <= len(faces) <= 1 + has_two_writers, told
         least = 0 if deed.what in ("claim", "release") and has_run(weeks, deed) else 1
         assert least <= len(replies) <= 1 + has_two_writers + is_proposed_anew, told
         if not has_two_writers:
-            check_lateness(weeks, deed, answered, "".join(text for _, text in replies), told)
+            # The lid may close between the reply and the reactions.
+            check_lateness(weeks, deed, min(times), "".join(text for _, text in replies), told)
 
 
 def check_lateness(weeks, deed, answered, reply, told):
@@ -114,11 +116,10 @@ def check_lateness(weeks, deed, answered, reply, told):
 
 
 def check_filed_issues(weeks):
-    """No two issues have one title, unless two copies both filed it before one stood back."""
+    """No two issues have one title. Nora has deleted only what two copies both filed before one stood back."""
     issues = weeks.world.store.issues.values()
-    counted = [issue for issue in issues if not weeks.unnoticed.overlaps(*[issue.created_at] * 2)]
     titles = Counter(issue.title for issue in issues)
-    for issue in counted:
+    for issue in issues:
         assert titles[issue.title] == 1, f"{format_time(issue.created_at)} {issue.title} has a twin"
 
 
@@ -163,7 +164,9 @@ def is_refused(weeks, deed, answers):
     reply = "".join(text for _, text in answers[deed.comment])
     answered = find_answer_time(weeks, deed)
     is_hidden = deed.other.startswith(HIDDEN) and weeks.narrow.overlaps(answered, answered)
-    return "did not run" in reply or is_hidden or is_draft_lost(weeks, deed, answered)
+    is_unproven = "on GitHub. To remove it" in reply and weeks.copied.overlaps(answered, answered)
+    is_out_of_date = "did not run" in reply
+    return is_out_of_date or is_hidden or is_unproven or is_draft_lost(weeks, deed, answered)
 
 
 def is_draft_lost(weeks, deed, answered):
@@ -223,6 +226,16 @@ def list_links(bot):
 
 
 def read_roll_up(bot, plan):
+    """Read it with titles in place of numbers, since a deleted duplicate has used one up."""
     store = bot.world.store
     comment = store.comments[own_comment(find_issue(store, plan).at, bot.state)]
-    return sorted(filter(None, _VARIES.sub("", comment.body).split("\n")))
+    titles = {
+        (store.repositories[at.repo].name, at.number): issue.title
+        for at, issue in store.issues.items()
+    }
+
+    def find_title(reference):
+        return titles.get((reference[1], int(reference[2])), reference[0])
+
+    text = _REFERENCE.sub(find_title, _VARIES.sub("", comment.body))
+    return sorted(filter(None, text.split("\n")))

@@ -4,13 +4,14 @@ from dataclasses import dataclass, replace
 from random import Random
 
 from bot.features.claims.tools.arguments import Next
+from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant
 from tests.features.standing_back.harness import run_together, take_over
 from tests.features.weeks.laptop import POLICY, Laptop, Line, make_world
-from tests.features.weeks.people import People, find_issue, perform
+from tests.features.weeks.people import People, find_issue, name_repository, perform
 from tests.lab.sandbox.client import START
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course
@@ -42,7 +43,8 @@ class Start:
 class Weeks:
     """``narrow``: when the token lacked a repository. ``lost``: from the backup to its restore.
 
-    ``copied``: when a second copy ran. ``unnoticed``: from its start until one of the two stood back.
+    ``copied``: when a second copy ran. ``unnoticed``: from its start until one of the two stood back, and again
+    from a restore that made the laptop forget that.
     """
 
     def __init__(self, seed):
@@ -52,8 +54,8 @@ class Weeks:
         self.now = self._woke = START
         self.laptop, self._second, self._backup, self._request = self._start(), None, None, None
         self.installations = [self.laptop]
-        self.narrow, self.lost, self.copied, self.unnoticed = Period(), Period(), Period(), Period()
-        self.starts, self.diary = [], []
+        self.narrow, self.lost, self.copied = Period(), Period(), Period()
+        self.unnoticed, self.starts, self.diary = [], [], []
 
     def play(self):
         dice = self.dice
@@ -78,6 +80,15 @@ class Weeks:
         self._run(SETTLING + Polling().quiet)
         self.laptop.flow(HOUR)
         self.now = self.laptop.now
+
+    def had_two_writers(self, at):
+        return any(period.overlaps(at, at) for period in self.unnoticed)
+
+    def _end_unnoticed(self):
+        for period in self.unnoticed:
+            if period.end == FOREVER:
+                period.end = self.now
+                self._note("one copy is left to write")
 
     def _plan_mishaps(self, workdays):
         """Each begins on one workday and ends a few later. They may overlap."""
@@ -133,10 +144,23 @@ class Weeks:
             run_together(*self._list_running(), duration=SECOND)
             self.now = self.laptop.now
             if self._second and any(stands_back(each.state) for each in self._list_running()):
-                self.unnoticed.end = min(self.unnoticed.end, self.now)
+                self._end_unnoticed()
+        self._delete_duplicates()
         for start in self.starts[known:]:  # Nora merges the agent's work.
             if find_issue(self.world.store, start.item).open:
                 self.people.do(self.now, "close", start.item)
+
+    def _delete_duplicates(self):
+        """Nora deletes the second of two issues that both copies filed before one stood back."""
+        store, titles = self.world.store, set()
+        for issue in sorted(store.issues.values(), key=lambda issue: issue.at):
+            if not self.had_two_writers(issue.created_at):
+                continue
+            if issue.title in titles:
+                self._note(f"the duplicate of {issue.title!r} is deleted")
+                home = name_repository(store, issue.at.repo)
+                self.world.act(acts.DeleteIssue("nora", home, issue.at.number), self.now)
+            titles.add(issue.title)
 
     def _list_running(self):
         return [self.laptop, self._second] if self._second else [self.laptop]
@@ -170,21 +194,32 @@ class Weeks:
         self.laptop.shut_down()
         self.laptop, self._request, self.lost.end = self._start(self._backup), None, self.now
         self.installations.append(self.laptop)
+        if self._second:
+            self.unnoticed.append(Period(self.now))
 
     def _start_second(self):
-        self._run(30 * SECOND)
+        """The laptop has answered all by then: a new installation answers nothing from before its time."""
+        self._run(25 * SECOND)
+        before = None
+        while before != self._count_answers():
+            before = self._count_answers()
+            self._run(5 * SECOND)
         is_copy = self.dice.random() < 0.5
         self._note("with a copied folder" if is_copy else "with a new folder")
         self._second = self._start(self.laptop.copy_folder() if is_copy else None)
         self.installations.append(self._second)
-        self.copied.start = self.unnoticed.start = self.now
+        self.copied.start = self.now
+        self.unnoticed.append(Period(self.now))
+
+    def _count_answers(self):
+        return len(self.world.store.comments) + len(self.world.store.reactions)
 
     def _remove_second(self):
         """Nora waits for its last answers, switches it off, and does what the log of her laptop says."""
         self._run(SETTLING)
         self._second.shut_down()
         self._second, self.copied.end = None, self.now
-        self.unnoticed.end = min(self.unnoticed.end, self.now)
+        self._end_unnoticed()
         if stands_back(self.laptop.state):
             self._note("takeover")
             take_over(self.laptop)
@@ -193,8 +228,7 @@ class Weeks:
     def tell(self):
         """Tell the story, for a failure."""
         deeds = [(deed.at, f"  {deed}") for deed in self.people.deeds]
-        noticed = (self.unnoticed.end, "one copy is left to write")
-        lines = sorted([*self.diary, noticed, *deeds], key=lambda line: line[0])
+        lines = sorted([*self.diary, *deeds], key=lambda line: line[0])
         return "\n".join(f"{format_time(at)} {words}" for at, words in lines)
 
 
