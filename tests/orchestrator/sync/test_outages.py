@@ -197,7 +197,7 @@ def test_what_was_removed_meanwhile_is_found_also_after_a_crash(crash: int) -> N
     assert undated(left(away)) == undated(left(heard))
     assert left(away)["checks"]
     assert ("FLUENCE#21", "part-of", "WAZAA#29") in away.links()
-    assert [len(away.said(one)) for one in ("WAZAA#31", "FLUENCE#20")] == [0, 1]
+    assert [len(away.said(item)) for item in ("WAZAA#31", "FLUENCE#20")] == [1, 1]
 
 
 @pytest.mark.parametrize("comments", [1, pytest.param(4, marks=pytest.mark.long)])
