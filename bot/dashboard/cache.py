@@ -73,7 +73,7 @@ class Cache:
         A result evicts only others of its ``kind``.
         """
         state, slots = viewer.audience.state, self._slots[kind]
-        key = name, frozenset(state.repositories)
+        key = name, frozenset(state.repositories), frozenset(state.with_out_of_reach().repositories)
         slots[key] = slot = slots.pop(key, None) or _Slot()
         if len(slots) > KEPT:
             slots.pop(next(iter(slots))).due = None

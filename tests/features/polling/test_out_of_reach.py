@@ -7,6 +7,7 @@ import pytest
 
 from bot.cli.checkup.reach import check_reach
 from bot.dashboard.view import seen_by
+from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
 from bot.features.awareness.needs import Wait, describe, list_needs
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
@@ -22,7 +23,7 @@ from bot.state.views import overview
 from bot.vocabulary import DAY, HOUR, ItemState, RepoName
 from bot.work.reasons import Status
 from bot.work.status import for_readers
-from tests.dashboard.visitor import Visitor, with_key
+from tests.dashboard.visitor import SETTINGS, Visitor, with_key
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import policy, seeded_store
@@ -167,6 +168,16 @@ def test_it_is_hidden_keeps_everything_and_is_read_when_it_returns(monkeypatch):
     assert laptop.call("ada", Context(LOCKS))["notes"][0]["text"] == "Half done"
     assert "Secret keys" in "".join(laptop.shown(PLAN))
     assert [*check_reach(laptop.state)] == []
+
+
+def test_a_cached_page_does_not_tell_the_public_what_is_out_of_reach(monkeypatch):
+    story = STORY.replace("WAZAA:\n      visibility: private", "WAZAA:\n      visibility: public")
+    laptop = Laptop(monkeypatch, story, trust=[]).start_with(narrow)
+    operator = with_key(laptop)
+    anybody = Visitor(laptop, None, Dashboard(SETTINGS, operator.dashboard.parts, b"key"))
+
+    assert "does not reach 1 repository" in operator.html("/")
+    assert "does not reach" not in anybody.html("/")
 
 
 def test_the_operator_is_told_the_cause(monkeypatch):
