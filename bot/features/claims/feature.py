@@ -60,6 +60,7 @@ CLAIMING = Feature(
         *placing.SENTENCES,
         *rediscovery.SENTENCES,
         *hold_texts.SENTENCES,
+        *ending.SENTENCES,
         instances.SENTENCE,
         *paths.SENTENCES,
         *offers.SENTENCES,

@@ -17,6 +17,7 @@ from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.detail import Details, Ended
 from bot.record.inbound import Inbound
@@ -87,3 +88,4 @@ WRITE = WriteKind(
     describe=lambda action, log: f"say that the hold of {log.item(action.item)} has ended",
     worded=_add_text,
 )
+SENTENCES = (LogDescription(QuestionEnded, lambda *_: "it no longer asks for an answer"),)
