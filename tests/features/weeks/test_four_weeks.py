@@ -84,6 +84,8 @@ def check_answers(weeks, answers):
     """
     for deed in list_commands(weeks):
         faces, replies = list_faces(weeks.world.store, deed.comment), answers[deed.comment]
+        if not faces and not replies and is_before_installation(weeks, deed):
+            continue
         answered = find_answer_time(weeks, deed)
         beginnings = [f"{format_time(at)} {text[:90]}" for at, text in replies]
         told = f"{format_time(deed.at)} {deed} has {faces} and {beginnings}"
@@ -96,6 +98,14 @@ def check_answers(weeks, answers):
         if not has_two_writers:
             # The lid may close between the reply and the reactions.
             check_lateness(weeks, deed, min(times), "".join(text for _, text in replies), told)
+
+
+def is_before_installation(weeks, deed):
+    """Tell whether a command first came into reach while a younger installation went on. Then it stays silent."""
+    narrow, copied = weeks.narrow, weeks.copied
+    is_younger = weeks.has_new_folder and deed.at < copied.start
+    returns_meanwhile = narrow.start <= copied.start <= narrow.end <= copied.end
+    return is_younger and deed.item.startswith(HIDDEN) and returns_meanwhile
 
 
 def check_lateness(weeks, deed, answered, reply, told):

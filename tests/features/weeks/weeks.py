@@ -44,7 +44,7 @@ class Weeks:
     """``narrow``: when the token lacked a repository. ``lost``: from the backup to its restore.
 
     ``copied``: when a second copy ran. ``unnoticed``: from its start until one of the two stood back, and again
-    from a restore that made the laptop forget that.
+    from a restore that made the laptop forget that. ``has_new_folder``: whether that copy began with one.
     """
 
     def __init__(self, seed):
@@ -55,6 +55,7 @@ class Weeks:
         self.laptop, self._second, self._backup, self._request = self._start(), None, None, None
         self.installations = [self.laptop]
         self.narrow, self.lost, self.copied = Period(), Period(), Period()
+        self.has_new_folder = False
         self.unnoticed, self.starts, self.diary = [], [], []
 
     def play(self):
@@ -205,6 +206,7 @@ class Weeks:
             before = self._count_answers()
             self._run(5 * SECOND)
         is_copy = self.dice.random() < 0.5
+        self.has_new_folder = not is_copy
         self._note("with a copied folder" if is_copy else "with a new folder")
         self._second = self._start(self.laptop.copy_folder() if is_copy else None)
         self.installations.append(self._second)
