@@ -102,6 +102,8 @@ def search_texts(
     for _, path in sorted(ranked)[:MOST_FILES]:
         lines = _find_lines(_screen(texts[path] or "") or "", query)
         rows += (f"{path}:{number}: {_shorten(line)}" for number, line in lines[:LINES_A_FILE])
+        if more := lines[LINES_A_FILE:]:
+            rows.append(f"{path}: {len(more)} more matching, from line {min(more)[0]} on")
     kept = _take_lines(rows, SEARCH_LIMIT)
     result: dict[str, object] = {"untrusted_text": without_invisible("\n".join(kept))}
     if is_cut or len(kept) < len(rows):

@@ -1,0 +1,1 @@
+"""Reads the files of a repository: one by its path, or all of a commit."""
