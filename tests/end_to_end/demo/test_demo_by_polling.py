@@ -39,10 +39,12 @@ class Unequal:
 
 UNEQUAL = (
     Unequal(
-        "A command that an edit adds does not run",
+        "A command that an edit adds does not run, and a reply says so",
         (TOKEN, APP),
         {FIRST: ("afterthought",), ECOSYSTEM: ("afterthought",)},
-        r"(link|native) gerivdb/Docs#9 \S+ gerivdb/Docs#10",
+        r"(link|native) gerivdb/Docs#9 \S+ gerivdb/Docs#10"
+        r"|comment on gerivdb/(FLUENCE#20|Docs#9): That text was edited before I could read"
+        r"|reaction (eyes|confused) on gerivdb/(FLUENCE#20|Docs#9), comment 1 of wanda",
     ),
     Unequal(
         "People without triage rights get no answer in the user's name",
