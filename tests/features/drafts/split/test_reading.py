@@ -144,6 +144,40 @@ def test_no_private_code_reaches_a_public_plan_or_issue_whatever_the_operator_jo
     assert private.count("may quote code") == 3
 
 
+def test_listed_paths_and_code_in_private_comments_reach_no_public_issue():
+    world = World(trust=JOINED)
+    world.write("Vault", {"pricing/fees.py": FEES, "pricing/kickback.py": "pass"})
+    world.say("anna", PRIVATE_PLAN, f"We have this:\n\n```\n{FEES}```")
+    issues = [
+        propose("N1", "WAZAA", "Show a price", "Show what a buyer pays."),
+        propose("N2", "WAZAA", "Send a letter", "See pricing/kickback.py."),
+        propose("N3", "WAZAA", "Print a receipt", "It is `price * 137 // 1000`."),
+    ]
+
+    proposal = world.split(PRIVATE_PLAN, [COMMENTS, ask_files(Lookup.FILES, "Vault")], issues)
+
+    assert [issue.key for issue in issues if issue.title in proposal] == ["N1"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("body", ["Change compute_margin.", "See pricing/fees.py."])
+def test_a_wish_moves_no_private_name_or_path_to_a_public_issue(body):
+    world = World(trust=JOINED)
+    world.write("Vault", {"pricing/fees.py": FEES})
+    reading = ask_files(Lookup.FILE, "Vault", "pricing/fees.py")
+    world.split(PRIVATE_PLAN, [reading], [propose("N1", "Vault", "Lower the fee", body)])
+    world.questions = []
+    world.issues = [
+        propose("N1", "WAZAA", "Lower the fee", body),
+        propose("N2", "WAZAA", "Show a price", "Show what a buyer pays."),
+    ]
+
+    world.say("anna", PRIVATE_PLAN, "/ecos split move it to WAZAA")
+    world.flow()
+
+    assert "N1: It may quote code" in world.said(PRIVATE_PLAN)[-1]
+
+
 @pytest.mark.parametrize("is_shared", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_trust_alone_shows_no_code_of_another_private_repository(is_shared):
     world = World(trust=JOINED, share_code=JOINED if is_shared else [])

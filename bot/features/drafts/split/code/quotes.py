@@ -46,9 +46,14 @@ def drop_code_blocks(markdown: str) -> str:
     return _FENCED.sub("", markdown)
 
 
+def find_code_blocks(markdown: str) -> tuple[str, ...]:
+    return tuple(block[0] for block in _FENCED.finditer(markdown))
+
+
 def find_code(markdown: str) -> tuple[str, ...]:
-    """Return the blocks and spans of code."""
-    return (*(block[0] for block in _FENCED.finditer(markdown)), *_CODE.findall(markdown))
+    """Return the blocks and spans of code, and the names and paths in the prose."""
+    pieces = (piece for form in (_CODE, _NAME, _FILE) for piece in form.findall(markdown))
+    return (*find_code_blocks(markdown), *pieces)
 
 
 def _find_runs(text: str) -> Iterator[str]:

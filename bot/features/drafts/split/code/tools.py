@@ -11,14 +11,19 @@ from bot.errors import Outage
 from bot.features.drafts.split import verify
 from bot.features.drafts.split.code import views
 from bot.features.drafts.split.code.files import Checkout, CodeFiles
-from bot.features.drafts.split.code.quotes import PrivateCode, drop_code_blocks, find_code
+from bot.features.drafts.split.code.quotes import (
+    PrivateCode,
+    drop_code_blocks,
+    find_code,
+    find_code_blocks,
+)
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.credential_files import screen_file
 from bot.text.hidden import without_hidden
 from bot.text.plain import shortened
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import IssueId, RepoId, Visibility
 
 README_LIMIT = 3_000
 MOST_NAMED = 20
@@ -81,6 +86,8 @@ class CodeTools:
             return answer
         self.seen[repo] += (str(text) for key, text in answer.items() if "untrusted" in key)
         self.seen[repo] += [str(answer["path"])] if "path" in answer else []
+        if lookup is Lookup.FILES:
+            self.seen[repo] += views.read_listed_paths(str(answer.get("untrusted_text", "")))
         return {"repository": self._audience().repository(repo), **self._warn(repo), **answer}
 
     def make_guard(self, brief: Brief, *, is_resumed: bool) -> Callable[[str, RepoId], bool]:
@@ -94,7 +101,7 @@ class CodeTools:
             # A wish may move an issue, with the code that an earlier run has put into it.
             home = verify.repository_named(issue.repository, self._audience())
             if home is not None:
-                seen.append((home, find_code(issue.body)))
+                seen.append((home, find_code(f"{issue.title}\n{issue.body}")))
         given = (brief.title, drop_code_blocks(brief.text))
 
         @cache
@@ -103,6 +110,9 @@ class CodeTools:
             known = list(given)
             for repo, texts in seen:
                 (known if may_show_code(state, repo, where) else private).extend(texts)
+            is_public = state.repositories[where].snapshot.visibility is Visibility.PUBLIC
+            if is_public and not may_show_code(state, plan, where):
+                private += find_code_blocks(brief.text)  # people paste code into plans and comments
             return PrivateCode(private, known)
 
         @cache

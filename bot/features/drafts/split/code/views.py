@@ -68,6 +68,12 @@ def list_paths(paths: Sequence[str], folder: str) -> dict[str, object]:
     return {"untrusted_text": without_invisible(text[: 2 * LIST_LIMIT]), **cut}
 
 
+def read_listed_paths(listing: str) -> list[str]:
+    """Return the whole paths in a text of :func:`list_paths`."""
+    rows = (row.partition("/: ") for row in listing.split("\n"))
+    return [f"{place}/{name}" for place, _, names in rows for name in names.split(", ")]
+
+
 def _list_to_depth(paths: Sequence[str], depth: int) -> dict[str, list[str]]:
     entries: Counter[tuple[str, str, bool]] = Counter()
     for path in paths:
