@@ -67,6 +67,11 @@ def defuse(text: str) -> str:
     return text
 
 
+def defuse_title(title: str) -> str:
+    """Return ``title`` without mentions and bare numbers of items. A title shows code, but hides no comment."""
+    return _defuse_markdown(title).replace(_SEPARATOR, " ")
+
+
 def _defuse_markdown(block: str) -> str:
     return _IN_MARKDOWN.sub(_turn_into_code, block)
 

@@ -5,7 +5,7 @@ from pathlib import PurePosixPath
 
 from bot.errors import UserMistake
 from bot.features.drafts.plan_files.arguments import PlanText
-from bot.features.drafts.plan_files.defusing import defuse
+from bot.features.drafts.plan_files.defusing import defuse, defuse_title
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits, keep_outline
 from bot.features.drafts.split.plan_header import is_plan
 from bot.github.writes.marker import digest
@@ -17,7 +17,8 @@ from bot.text.plain import plain
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.secrets import Secrets
 
-TITLE_LIMIT = 200
+TITLE_LIMIT, LONGEST_TITLE = 200, 256
+"""Code points of a title in the file, and the most that GitHub takes."""
 _MARKS = re.compile(
     r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE
 )
@@ -42,7 +43,8 @@ def build_plan_text(path: str, content: str) -> PlanText:
             "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
             'under a heading such as "Tasks". A template or a decision is none',
         )
-    return PlanText(_choose_title(PurePosixPath(path), content), text, version, is_outline, is_cut)
+    title = plain(defuse_title(_choose_title(PurePosixPath(path), content)), LONGEST_TITLE)
+    return PlanText(title, text, version, is_outline, is_cut)
 
 
 def refuse(path: str, why: str) -> UserMistake:

@@ -42,6 +42,12 @@ def test_code_addresses_and_items_with_their_repository_stay():
     assert defuse(text) == text
 
 
+@pytest.mark.parametrize("head", ["# {}", '---\ntitle: "{}"\n---'])
+def test_a_files_title_notifies_and_links_nothing(head):
+    content = head.format("Plan #2 for @ana, after #1190") + "\n\n- [ ] Store\n- [ ] Show"
+    assert build_plan_text("plan.md", content).title == "Plan №2 for `@ana`, after `#1190`"
+
+
 def test_a_key_in_a_file_does_not_reach_its_issue():
     key = "ghp_" + "aB3dE5fG7hJ9kL1mN2pQ4rS6tU8vW0xY1zC3"
     assert key not in repr(build_plan_text("plan.md", f"# Use {key}\n\n- [ ] Revoke {key}"))
