@@ -56,7 +56,7 @@ def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
 
 
 def dependent_places(state: State, gone: Place) -> list[Place]:
-    """The places of crews' inputs and outputs that are based on texts at ``gone``. Crews are never given comments."""
+    """The places of crews' inputs and outputs that are based on texts at ``gone``. Comments are not tracked."""
     return [
         Place(target.repo, target.number, CREW)
         for target, others in state.briefed.items()

@@ -33,9 +33,7 @@ class Discussion:
 
 
 async def fetch_discussion(plan: IssueId, room: int, passages: Passages, send: Send) -> Discussion:
-    """Fetch the newest comments that fit into ``room`` code points. They stay out of the log, so none outlives its
-    deletion.
-    """
+    """Fetch the newest comments that fit into ``room`` code points. They stay out of the log."""
     thread = await fetch_thread(plan, passages.state, send)
     room = min(room, DISCUSSION_LIMIT)
     kept: list[PlanComment] = []

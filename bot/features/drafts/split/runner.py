@@ -7,7 +7,7 @@ from bot.crews import strict_json
 from bot.crews.port import Finished
 from bot.features.drafts.inbounds import BRIEF, VERIFIER, CrewReported
 from bot.features.drafts.split import writer
-from bot.features.drafts.split.dependencies.section import add_dependencies
+from bot.features.drafts.split.dependencies.section import add_dependencies, describe_refused
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.lookups import Lookups
 from bot.features.drafts.split.wish import read_wish
@@ -59,8 +59,9 @@ class CrewRunner(DraftRunner):
         if finished.proposal is not None:
             verified = await lookups.verified(finished.proposal, made)
         draft, _ = self._briefed(name)  # raises if something was erased or hidden meanwhile
-        unseen = lookups.describe_unseen(made)
-        split = writer.made(made, finished, verified, self._audience(item), unseen)
+        gaps = lookups.describe_unseen(made)
+        gaps += describe_refused(verified, item, self._audience(item))
+        split = writer.made(made, finished, verified, self._audience(item), gaps)
         if verified is not None or made.wish is None:  # Only a model can meet a wish.
             split = add_dependencies(split, verified, draft, self._audience(item))
         more = {*lookups.shown, *split.cites} - {one.item for one in draft.stands}

@@ -44,13 +44,14 @@ AROUND = "." * 2_000
 @dataclass(frozen=True, slots=True)
 class Made:
     """``text`` is ``None`` if there is nothing to propose. ``cites``: the items that it names; number 0 for a
-    repository.
+    repository. ``signature``: the paragraphs on the model that answered, also if there is no text.
     """
 
     text: str | None
     engine: Engine
     fault: CrewFault | None
     cites: tuple[IssueId, ...] = ()
+    signature: str = ""
 
 
 def made(
@@ -58,18 +59,19 @@ def made(
     finished: Finished,
     verified: Verified | None,
     audience: Audience,
-    unseen: Sequence[Markdown],
+    gaps: Sequence[Markdown],
 ) -> Made:
-    """``verified``: the crew's proposal, if it made one. ``unseen``: what it could not see."""
+    """``verified``: the crew's proposal, if it made one. ``gaps``: what it could not see, or got wrong."""
     writer, fault = _Writer(brief, audience), finished.fault
     say = TEXTS[audience.language]
     if verified is not None:
         read = finished.proposal.lines_read if finished.proposal else None
         remarks = [say.by_model(model=finished.model)]
         remarks += [say.in_part(count=read)] if read else []
-        remarks += unseen
+        remarks += gaps
         remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
-        found = writer.text(verified, "\n\n".join(remarks), {})
+        signature = "\n\n".join(remarks)
+        found = replace(writer.text(verified, signature, {}), signature=signature)
         if found.text is not None or not (verified.problems or verified.issues or read):
             return replace(found, engine=Engine.CREW)
         if not brief.theory and all(one.flaw is Flaw.DUPLICATE for one in verified.problems):

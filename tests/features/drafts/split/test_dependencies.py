@@ -95,6 +95,9 @@ def test_a_models_dependencies_are_checked_and_linked_once():
     assert list_rows(world) == [(COMPARE, COPY, True), (DELETE, COMPARE, True)]
     assert "The model's reason: `It reads the copy`" in text
     assert not any(word in text for word in ("rita", "Vault"))
+    assert "ecos left out 2 of the model's dependencies" in text
+    assert "Written by a language model" in text
+    assert "could see neither the code nor the comments" in text
     where = world.state.repositories[world.id(HERE).repo].snapshot
     audience = Audience(world.state, lambda _: None, "", where)
     advice = advise_on_dependencies(proposed, world.id(HERE), audience)

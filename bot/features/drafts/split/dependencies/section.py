@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.dependency_check import DependencyCheck
+from bot.features.drafts.split.dependency_check import DependencyCheck, advise_on_dependencies
 from bot.features.drafts.split.left_out import show_words
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import Verified
@@ -16,6 +16,8 @@ from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import Engine
 from bot.record.link import Link
+from bot.text.templates import Markdown
+from bot.vocabulary import IssueId
 
 _HEADING = "\n\n### "
 """The section comes before the first one."""
@@ -41,6 +43,15 @@ def add_dependencies(
             ends = (end for link in links for end in (link.source, link.target))
             return replace(made, text=text, cites=tuple(sorted({*made.cites, *ends})))
     return made
+
+
+def describe_refused(
+    verified: Verified | None, plan: IssueId, audience: Audience
+) -> list[Markdown]:
+    """Return a paragraph that counts a model's wrong dependencies. It names none, since an item may be hidden."""
+    proposed = verified.dependencies if verified else ()
+    count = len(list(advise_on_dependencies(proposed, plan, audience)))
+    return [TEXTS[audience.language].refused_dependencies(count=count)] if count else []
 
 
 def _accept_missing(
@@ -73,7 +84,8 @@ def _write_head(made: Made, audience: Audience) -> str:
     """Write the start of a proposal that has no new issues."""
     say = TEXTS[audience.language]
     why = DRAFT_TEXTS[audience.language].why_failed(fault=made.fault.value) if made.fault else ""
-    return f"## {say.title()}\n\n{say.only_dependencies(why=why)}"
+    paragraphs = (f"## {say.title()}", made.signature, say.only_dependencies(why=why))
+    return "\n\n".join(filter(None, paragraphs))
 
 
 def _write_rows(
