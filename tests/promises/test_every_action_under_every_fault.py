@@ -26,6 +26,7 @@ from bot.features.config_files.check import ToRead
 from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.drafts.lines.facts import EditLines
+from bot.features.drafts.plan_files.rules import FilePlan
 from bot.features.drafts.section import Plan
 from bot.features.drafts.split.writes import ClosePart, Filed, FilePart
 from bot.features.folding.write import Minimize
@@ -220,6 +221,11 @@ def a_discovery(stage: Stage) -> Task:
 def a_part(stage: Stage) -> Task:
     action = FilePart(stage.item, DraftId("1f0c7a2e"), "N1", stage.item.repo)
     return stage.task(action, plan=NewIssue("New", ("skill:rust",)), text=TEXT)
+
+
+def a_master_issue_of_a_file(stage: Stage) -> Task:
+    action = FilePlan(stage.item, TextId(""), TextId(""))
+    return stage.task(action, plan=NewIssue("New"), text=TEXT)
 
 
 def an_undone_part(stage: Stage) -> Task:
@@ -484,6 +490,9 @@ CASES = {
         anew=True,
     ),
     "an issue of a split": Case((FilePart, None), "POST", a_part, new_issues, 1, anew=True),
+    "the master issue of a file": Case(
+        (FilePlan, None), "POST", a_master_issue_of_a_file, new_issues, 1, anew=True
+    ),
     "an undone issue of a split": Case((ClosePart, None), "PATCH", an_undone_part, new_issues, 0),
     "a section": Case(SECTION, "PATCH", section, body, sectioned(TEXT)),
     "another section": Case(SECTION, "PATCH", other_section, body, sectioned(TEXT)),

@@ -11,6 +11,7 @@ from bot.dashboard import render
 from bot.dashboard.actions import ACTIONS
 from bot.dashboard.pages.masters import VIEWS
 from bot.dashboard.web import all_pages
+from bot.features.plan_finder.facts import FILE_LISTS, FileList
 from bot.features.sessions.yjs.update import decode
 from bot.frozen import replace
 from bot.lab.sandbox import acts
@@ -96,6 +97,7 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
         replace(CLAIMS.of(harness.state)[item], holder=Holder(text)),
         harness.state.applied,
     )
+    FILE_LISTS.put(harness.state, item.repo, FileList(harness.now, (f"PRD/{text}.md",)), None)
     anna = Visitor(harness, "anna")
     edit = next(one for one in anna.json("/deliveries")["deliveries"] if "anna: " in one["what"])
     examples: list[Values] = [of_item(PLAN), {"session": session}, {"cause": edit["cause"]}]
