@@ -168,7 +168,13 @@ def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None)
     crews = settings.crews
     if crews is None:
         return limits
-    return replace(limits, run=crews.run, day=crews.day, model_reads_code=crews.reads_code)
+    return replace(
+        limits,
+        run=crews.run,
+        split_run=crews.split_run,
+        day=crews.day,
+        model_reads_code=crews.reads_code,
+    )
 
 
 def _agreement(

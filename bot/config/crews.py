@@ -14,7 +14,7 @@ from bot.config.plain_text import unquoted
 from bot.config.values import Faults, http_address, key_file, repeated, whole_number
 from bot.config.variables import is_credential
 from bot.crews.llm.providers import route
-from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model, Price
+from bot.crews.settings import EXTRACTIVE, SPLIT_RUN, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
 from bot.record.draft import Spent
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, interpreter_in
@@ -35,7 +35,6 @@ LONGEST_RUN = 86_400
 """Seconds of a day; the budget of a day covers no longer run."""
 SMALLEST_CONTEXT = 2_048
 """Tokens for the instructions, one pair and an answer."""
-_TIMEOUTS_IN_A_RUN = 5
 _MOST_TOKENS = 100_000_000
 _NAMED = re.compile(r"(?:export )?\w+_API_KEY=")
 _MILLION = 1_000_000
@@ -71,11 +70,15 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
     model = replace(model, timeout=Duration(1000 * timeout))
     route(model)
     # A slow model needs one setting, not three: the limits of a run that are not set grow with the timeout.
-    shortest_run = min(_TIMEOUTS_IN_A_RUN * timeout, LONGEST_RUN)
+    slower = max(1, model.timeout / Model().timeout)
+    split_run = split_deadline = None
     if not environment.get(deadline, "").strip():
-        seconds = max(seconds, shortest_run)
+        seconds = min(round(seconds * slower), LONGEST_RUN)
+        split_deadline = Duration(max(1000 * seconds, SPLIT_RUN.millis))
     if not environment.get(BUDGETS[0], "").strip():
-        run = replace(run, millis=max(run.millis, 1000 * shortest_run))
+        run = replace(run, millis=round(run.millis * slower))
+        split_millis = max(run.millis, SPLIT_RUN.millis)
+        split_run = replace(SPLIT_RUN if reads_code else run, millis=split_millis)
     if model.unpriced and min(run.micros, day.micros) < UNBOUNDED:
         raise Misconfigured(
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "
@@ -88,6 +91,8 @@ def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str])
         run=run,
         day=day,
         deadline=Duration(1000 * seconds),
+        split_run=split_run,
+        split_deadline=split_deadline,
         environment=tuple((name, environment[name]) for name in PASSED_ON if name in environment),
     )
 

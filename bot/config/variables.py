@@ -73,8 +73,8 @@ VARIABLES: tuple[Variable, ...] = (
     Variable("ECOS_LLM_PRICE", "", "dollars for a million tokens, prompt/answer: 2.50/10"),
     Variable(
         "ECOS_LLM_RUN_BUDGET",
-        "calls=48 tokens=1000000 seconds=1800",
-        "limit for one run; dollars=0.50 limits the cost, too",
+        "calls=24 tokens=200000 seconds=300",
+        "limit for one run; dollars=0.50 limits the cost, too. Unless it is set, a split gets more",
     ),
     Variable(
         "ECOS_LLM_DAY_BUDGET",
@@ -86,7 +86,11 @@ VARIABLES: tuple[Variable, ...] = (
     Variable(
         "ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"
     ),
-    Variable("ECOS_CREW_DEADLINE", "1800", "seconds after which a crew is stopped"),
+    Variable(
+        "ECOS_CREW_DEADLINE",
+        "180",
+        "seconds after which a crew is stopped; unless it is set, a split has 1800",
+    ),
     Variable("ECOS_REDIS_URL", "", "address of Redis for events and queues; without it, SQLite"),
     Variable("ECOS_LOCAL_QUEUES", ",".join(QUEUES), "jobs that the bot also does itself, or none"),
     Variable("ECOS_URL", "", "address of the bot for other machines"),

@@ -13,11 +13,13 @@ EXTRACTIVE = "extractive"
 """Means no model: no crew runs, and words are compared."""
 UNBOUNDED = 2**53 - 1
 """Means that an allowance has no limit."""
-RUN = Spent(calls=48, tokens=1_000_000, millis=1_800_000, micros=UNBOUNDED)
+RUN = Spent(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
 DAY = Spent(calls=480, tokens=4_000_000, millis=7_200_000, micros=UNBOUNDED)
-"""Default limits for the use of a model: in one run, and in all runs of a day.
+"""Default limits for the use of a model: in one run, and in all runs of a day."""
+SPLIT_RUN = Spent(calls=48, tokens=1_000_000, millis=1_800_000, micros=UNBOUNDED)
+"""The default limits of a split that reads code. One that does not gets only the time.
 
-A run has room for a planner that calls twenty tools one by one, each time sending all that it has read, and then
+They have room for a planner that calls twenty tools one by one, each time sending all that it has read, and then
 writes four whole answers at 20 tokens a second.
 """
 HIDDEN = "(removed)"
@@ -109,7 +111,11 @@ class CrewSettings:
     model: Model = Model()
     run: Spent = RUN
     day: Spent = DAY
-    deadline: Duration = Duration(1_800_000)
+    deadline: Duration = Duration(180_000)
+    split_run: Spent | None = None
+    """Replaces ``run`` for a split."""
+    split_deadline: Duration | None = None
+    """Replaces ``deadline`` for a split."""
     start: Duration = Duration(1_800_000)
     at_once: int = 2
     idle: Duration = Duration(600_000)

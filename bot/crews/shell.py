@@ -16,7 +16,7 @@ from bot.crews.proposal import Question
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.strict_json import MalformedJson
 from bot.crews.wire import Ended, Line, MalformedLine, Run, Stopped, read_run
-from bot.record.draft import CrewFault, Spent
+from bot.record.draft import CrewFault, Purpose, Spent
 
 
 class Failed(Exception):
@@ -83,12 +83,15 @@ class CrewPool:
 
     async def _work(self, job: Job, done: list[Step], stepped: Callable[[Step], None]) -> None:
         """Take all steps within the deadline. Raises :class:`Failed`."""
+        deadline = self._settings.deadline
+        if job.brief.purpose is Purpose.SPLIT:
+            deadline = self._settings.split_deadline or deadline
         try:
             pipe = await self._supervised()
-            async with asyncio.timeout(self._settings.deadline / 1000):
+            async with asyncio.timeout(deadline / 1000):
                 await self._follow(pipe, job, done, stepped)
         except TimeoutError:
-            late = f"the crew took more than {self._settings.deadline / 1000:g} s"
+            late = f"the crew took more than {deadline / 1000:g} s"
             raise Failed(CrewFault.LATE, late) from None
         except Absent as error:
             raise Failed(CrewFault.ABSENT, str(error)) from None

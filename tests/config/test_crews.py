@@ -2,6 +2,7 @@
 
 import os
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -20,7 +21,8 @@ def crew_settings(environment: dict[str, str]) -> CrewSettings:
 def test_unasked_a_crew_has_its_own_model_and_the_environment_of_make_setup() -> None:
     read = crew_settings({"PATH": "/bin", "GITHUB_TOKEN": "s"})
 
-    assert read == CrewSettings(crew_python(), environment=(("PATH", "/bin"),))
+    defaults = CrewSettings(crew_python(), environment=(("PATH", "/bin"),))
+    assert replace(read, split_run=None, split_deadline=None) == defaults
     assert read.python in {
         Path(sys.executable),
         Path(sys.prefix).with_name(f"{Path(sys.prefix).name}-crew") / "bin/python",

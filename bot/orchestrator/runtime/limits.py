@@ -80,6 +80,7 @@ class Limits:
     redraft: Duration = Duration(60_000)
     expiry: Duration = EXPIRY
     run: Spent = settings.RUN
+    split_run: Spent | None = None
     day: Spent = settings.DAY
     model_reads_code: bool = False
     gathering: int = 64

@@ -9,7 +9,7 @@ import pytest
 from bot.crews.llm.errors import TooLong
 from bot.crews.model_client import ModelClient, Question, Request, Streaming, Unanswered
 from bot.crews.run_budget import RunBudget
-from bot.crews.settings import RUN, CrewSettings, Model
+from bot.crews.settings import SPLIT_RUN, Model
 from bot.crews.tape import Answered
 from bot.record.draft import Spent
 from tests.crews.roadmap import AMPLE
@@ -196,7 +196,7 @@ def test_a_long_answer_is_booked_while_it_arrives_and_ends_with_the_budget():
 
 
 def test_the_default_limits_cover_twenty_tools_and_four_proposals_at_20_tokens_a_second():
-    server = Server([], allowance=RUN)
+    server = Server([], allowance=SPLIT_RUN)
     answers = [60] * 20 + [3_999, 500, 3_999, 3_999, 3_999]
 
     for number, tokens in enumerate(answers):
@@ -209,4 +209,4 @@ def test_the_default_limits_cover_twenty_tools_and_four_proposals_at_20_tokens_a
         server.client.answer(Question([{"role": "user", "content": "abc" * prompt_tokens}]), write)
 
     assert server.client.spent.calls == len(answers)
-    assert server.client.spent.millis < CrewSettings(Path()).deadline
+    assert server.client.spent.millis < SPLIT_RUN.millis

@@ -72,6 +72,18 @@ def test_limits_that_are_not_set_grow_with_the_timeout() -> None:
         8192,
         500,
     )
-    assert (slow.deadline, slow.run.millis) == (3_000_000, 3_000_000)
+    assert (slow.deadline, slow.run.millis) == (1_800_000, 3_000_000)
     assert (bounded.deadline, bounded.run.millis) == (180_000, 300_000)
     assert settings(ECOS_LLM_TIMEOUT="5").deadline == settings().deadline
+
+
+def test_a_split_gets_more_only_where_no_limit_is_set_and_more_tokens_only_with_code() -> None:
+    blind, reading = settings(), settings(ECOS_LLM_READS_CODE="true")
+    bounded = settings(
+        ECOS_CREW_DEADLINE="180", ECOS_LLM_RUN_BUDGET="calls=9 tokens=9000 seconds=90"
+    )
+
+    assert (blind.deadline, blind.split_deadline) == (180_000, 1_800_000)
+    assert (blind.split_run.tokens, blind.split_run.millis) == (blind.run.tokens, 1_800_000)
+    assert (reading.run.tokens, reading.split_run.tokens) == (200_000, 1_000_000)
+    assert (bounded.split_run, bounded.split_deadline) == (None, None)

@@ -8,7 +8,7 @@ import pytest
 from bot.crews.brief import Brief
 from bot.crews.port import Job, Step
 from bot.crews.proposal import Lookup, Proposal, Question, Wish
-from bot.crews.settings import RUN
+from bot.crews.settings import SPLIT_RUN
 from bot.crews.split.course import MOST_PROPOSALS
 from bot.crews.strict_json import noun_of
 from bot.record.draft import CrewFault, Spent
@@ -98,7 +98,7 @@ def test_a_planner_that_only_calls_tools_is_stopped(asking: Home, provider: Prov
     assert len(provider.asked) <= 30
 
 
-@pytest.mark.parametrize(("tokens", "is_all_read"), [(RUN.tokens, True), (60_000, False)])
+@pytest.mark.parametrize(("tokens", "is_all_read"), [(SPLIT_RUN.tokens, True), (60_000, False)])
 def test_twenty_files_leave_budget_for_the_answer_and_the_critic(
     asking, provider, tokens, is_all_read
 ):
@@ -118,7 +118,7 @@ def test_twenty_files_leave_budget_for_the_answer_and_the_critic(
         return json.dumps({"text": text}) if text else await bot.ask(question)
 
     provider.behaviour = answer
-    allowance = replace(RUN, tokens=tokens)
+    allowance = replace(SPLIT_RUN, tokens=tokens)
 
     finished = asking.run(
         replace(job(), brief=replace(BRIEF, reads_code=True), ask=ask, allowance=allowance)

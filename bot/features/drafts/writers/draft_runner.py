@@ -282,7 +282,10 @@ class DraftRunner(DraftWriter):
         left = limits.day.less(day)
         if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
             left = Spent(left.calls, left.tokens, left.millis, UNBOUNDED)
-        return limits.run.less(draft.spent).up_to(left)
+        run = limits.run
+        if draft.purpose is Purpose.SPLIT:
+            run = limits.split_run or run
+        return run.less(draft.spent).up_to(left)
 
     def _text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
         return salted(words, self._around.salt(), Place(item.repo, item.number, comment))
