@@ -15,7 +15,9 @@ _DOUBTFUL_NAME = re.compile(
       | [^/]+\.(?:pem|key|p8|kdbx|tfvars|tfstate(?:\.backup)?) | \.(?:ssh|gnupg|secrets)/.+
       | (?:[^/]*[._-])?(?:secrets?|credentials?|passwords?|service[_-]?account)
         (?:(?:[._-][^/]*)?\.(?:json|ya?ml|toml|ini|cfg|conf|txt|xml|csv|properties))?
-      | secrets/[^/.]+(?:\.(?:json|ya?ml|txt))? )$""",
+      | secrets/[^/.]+(?:\.(?:json|ya?ml|txt|toml|ini|cfg|conf))?
+      | (?:token|api[_-]?keys?|cookies)\.(?:json|txt) | ^auth\.json | local\.settings\.json
+      | \.dev\.vars | \.vault[_-]?pass(?:word)? )$""",
     re.IGNORECASE | re.VERBOSE,
 )
 """Such files often hold credentials. That is too unsure to stop a push, but a model can do without them."""
@@ -25,6 +27,17 @@ _EXAMPLE_NAME = re.compile(
 _KEY_FILE = re.compile(r"\s*-----BEGIN [A-Z0-9 ]*PRIVATE KEY|PuTTY-User-Key-File-")
 _LITERAL = re.compile(r"(?=.*[0-9])[^\s(\[{]+")
 """Tells the value in ``password = "h4x9…"`` from the code in ``token = read(file)``."""
+_ASSIGNMENTS = tuple(
+    re.compile(pattern, re.VERBOSE | re.MULTILINE)
+    for pattern in (
+        r"""(?<![\w-]) ([\w-]++) ["']?\]? [ \t]*+
+            (?: :=? | =>? | \|\| | \?\? | (?<=["']), | :[\w .|\[\]]{1,60}= ) [ \t]*+
+            (?: \w++\( (?:default=)? )? ["'] (?:Bearer[ ]|Basic[ ])? ([^\s"']++) ["']""",
+        r"<([\w-]++)> ([^\s<]++) </",
+        r"^ENV [ ]++ (\w++) [ ]++ (\S++)",
+    )
+)
+"""Names with their values in source code, XML and a Dockerfile."""
 
 
 def is_private_name(path: str) -> bool:
@@ -54,5 +67,8 @@ def screen_file(text: str) -> str | None:
 
 def mask_credentials(text: str) -> str:
     """Mask keys of well-known forms, and values that the text itself calls a password or a key."""
-    named = read_secrets({"": text})
+    named = list(read_secrets({"": text}))
+    for form in _ASSIGNMENTS:
+        for name, value in form.findall(text):
+            named += read_secrets({name: value})
     return Secrets(filter(_LITERAL.fullmatch, named)).mask(text)

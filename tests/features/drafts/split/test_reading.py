@@ -14,6 +14,7 @@ from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.draft import Engine
+from bot.text.credential_files import may_hold_credentials, screen_file
 from bot.vocabulary import RepoName
 from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, policy
@@ -106,6 +107,32 @@ def test_the_planner_reads_one_commit_and_maintainers_but_no_credentials_or_hidd
     assert "N1 `Sell cards`" in proposal
     assert "could not see" not in proposal
     assert "could see neither" not in proposal
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        'API_KEY: str = "{}"',
+        'api_key: str | None = Field(default="{}")',
+        'token := "{}"',
+        "'password' => '{}',",
+        'os.getenv("API_KEY", "{}")',
+        "define('DB_PASSWORD', '{}');",
+        'settings["token"] = "{}"',
+        'process.env.API_KEY || "{}"',
+        "<password>{}</password>",
+        "ENV API_KEY {}",
+        '"Authorization": "Bearer {}"',
+    ],
+)
+def test_a_named_secret_is_masked_in_the_forms_of_source_code(line):
+    assert screen_file(line.format("a8f3k2j9d0s7h6")) == line.format("***")
+
+
+def test_files_of_tokens_are_withheld_but_not_code_about_them():
+    withheld = ("token.json", "api_keys.txt", "auth.json", ".dev.vars", "secrets/db.conf")
+    shown = ("src/token.py", "design/tokens.json", "locales/fr/auth.json", "secrets/store.py")
+    assert tuple(filter(may_hold_credentials, (*withheld, *shown))) == withheld
 
 
 def test_without_consent_the_planner_gets_neither_and_the_proposal_says_so():
