@@ -35,6 +35,8 @@ _IN_MARKDOWN = re.compile(
     re.VERBOSE | re.IGNORECASE | re.DOTALL,
 )
 _OWN_NUMBERS = re.compile(r"(?:#[0-9]{1,2}(?:\.[0-9]+)*)+")
+_RAW_HTML = re.compile(r" {0,3}<(?P<name>pre|script|style|textarea|[!?])", re.IGNORECASE)
+"""Begins a block that no empty line ends."""
 _CELL_END = re.compile(r"((?<!\\)\|)")
 
 
@@ -44,6 +46,10 @@ def defuse(text: str) -> str:
     text = without_hidden(text).replace("<!-- ecos:", "<!--  ecos:").strip("\n").rstrip()
     lines = text.split("\n")
     tokens = _build_parser().parse(text)
+    last = tokens[-1] if tokens else None
+    opening = _RAW_HTML.match(last.content) if last and last.type == "html_block" else None
+    if last and last.map and opening and hides_what_follows(text, "\n\n"):
+        return defuse(_escape_opening(opening["name"], lines, last.map[0]))
     is_in_row = False
     for token in tokens:
         if token.type in ("tr_open", "tr_close"):
@@ -62,9 +68,15 @@ def defuse(text: str) -> str:
             continue
         lines[first:after] = block.split("\n")
     text = "\n".join(lines)
-    if tokens and tokens[-1].type == "fence" and hides_what_follows(text, "\n\n"):
-        return f"{text}\n{tokens[-1].markup}"
+    if last and last.type == "fence" and hides_what_follows(text, "\n\n"):
+        return f"{text}\n{last.markup}"
     return text
+
+
+def _escape_opening(name: str, lines: list[str], first: int) -> str:
+    """Make text of the tag ``name``, which nothing closes from the line ``first`` on."""
+    opening = re.compile(rf"^( {{0,3}})<(?={re.escape(name)})", re.IGNORECASE)
+    return "\n".join((*lines[:first], *(opening.sub(r"\1&lt;", line) for line in lines[first:])))
 
 
 def defuse_title(title: str) -> str:

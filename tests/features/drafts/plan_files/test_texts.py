@@ -48,6 +48,15 @@ def test_a_files_title_notifies_and_links_nothing(head):
     assert build_plan_text("plan.md", content).title == "Plan №2 for `@ana`, after `#1190`"
 
 
+@pytest.mark.parametrize("tag", ["<script>", "<pre>", "<![CDATA[", "<style>\n\n<textarea>"])
+def test_a_tag_that_is_never_closed_hides_neither_work_nor_the_mark(tag):
+    text = build_plan_text("plan.md", f"{tag} is refused, says @ana.\n\n{PLAN}").text
+    mark = SourceMark("a" * 20, "b" * 20, describe_lines(text))
+
+    assert text.endswith(f"is refused, says `@ana`.\n\n{PLAN}")
+    assert read_mark(f"{text}\n\n{write_mark(mark)}") == mark
+
+
 def test_a_key_in_a_file_does_not_reach_its_issue():
     key = "ghp_" + "aB3dE5fG7hJ9kL1mN2pQ4rS6tU8vW0xY1zC3"
     assert key not in repr(build_plan_text("plan.md", f"# Use {key}\n\n- [ ] Revoke {key}"))
