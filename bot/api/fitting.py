@@ -34,7 +34,9 @@ def fitted(result: JsonObject, size: int, lists: Sequence[str], texts: Sequence[
 def _leave_out(result: JsonObject, name: str, count: int) -> None:
     if count > 0:
         del result[name][-count:]
-        result["left_out"][name] = result["left_out"].get(name, 0) + count
+        missing = result["left_out"].get(name, 0)
+        if isinstance(missing, int):  # else it says why the number is unknown
+            result["left_out"][name] = missing + count
 
 
 def _cut(entry: JsonObject, name: str, over: int) -> None:

@@ -1,10 +1,12 @@
 """What is ready and why, the context of an issue, notes, and discovered issues."""
 
 import json
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
+from bot.api.comments import fetch_thread
 from bot.errors import UserMistake
 from bot.features.claims.discoveries.filing import BUDGET
 from bot.features.claims.rules import MOST_NOTES
@@ -56,6 +58,24 @@ def test_an_agent_gets_what_maintainers_wrote_under_its_plan():
     comments = [(comment["on"], comment["text"]) for comment in context["plan_comments"]]
     assert comments == [("gerivdb/WAZAA#29", "Decided: postcards.")]
     assert "> Decided: postcards." in prompt_for(Situation(CHORE), context)
+
+
+def test_a_context_is_shortened_also_if_github_listed_only_a_part_of_the_plans_comments(
+    monkeypatch,
+):
+    async def fetch_part(*arguments):
+        return replace(await fetch_thread(*arguments), missing="all after the first 500")
+
+    monkeypatch.setattr("bot.features.claims.tools.context.fetch_thread", fetch_part)
+    harness = AgentHarness()
+    harness.says("anna", CHORE, "Part of #29")
+    for _ in range(2):
+        harness.says("tom", "WAZAA#29", "Decided: postcards. " * 200)
+
+    context = harness.call("ada", Context(CHORE, size=4_000))
+
+    assert len(context["plan_comments"]) == 1
+    assert context["left_out"]["plan_comments"] == "all after the first 500"
 
 
 def test_assignments_from_before_ecos_count() -> None:
