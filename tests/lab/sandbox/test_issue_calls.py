@@ -171,7 +171,7 @@ def test_no_permissions_named_means_all(client: Client) -> None:
 
 
 def test_what_the_sandbox_lacks_says_so(client: Client) -> None:
-    lacking = client.signed_in().call("GET", f"{REPO}/commits")
+    lacking = client.signed_in().call("GET", f"{REPO}/releases")
     assert lacking.status == 404
     assert "The sandbox does not have GET" in json.loads(lacking.body)["message"]
 
