@@ -33,11 +33,16 @@ class Seal:
     def is_made_with(self, key: bytes, place: str) -> bool:
         return hmac.compare_digest(self.mac, _mac(key, self.at, self.text, place))
 
+    @property
+    def note_span(self) -> range:
+        """The offsets of its note in the text; empty if it has none."""
+        line = self.before.rpartition("\n")[2]
+        noted = line.startswith("<sub>") and line.endswith("</sub> ")
+        return range(len(self.before) - (len(line) if noted else 0), len(self.before))
+
     def removed(self) -> str:
         """The text without the seal and its note."""
-        above, _, line = self.before.rpartition("\n")
-        noted = line.startswith("<sub>") and line.endswith("</sub> ")
-        return (above if noted else self.before).rstrip() + self.after
+        return self.before[: self.note_span.start].rstrip() + self.after
 
 
 def sealed(text: str, note: str, key: bytes, at: Instant, place: str) -> str:

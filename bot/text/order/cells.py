@@ -11,7 +11,12 @@ _FILE = re.compile(r"(?<![\w.-])[\w-][\w.-]{0,100}\.[A-Za-z]\w{0,7}\b")
 _PATH = re.compile(rf"(?:[\w.-]{{1,100}}/){{0,12}}{_FILE.pattern}")
 _SEPARATOR = re.compile(r"[,;+&]| (?:and|et) ")
 _REMARK = re.compile(r"\([^()]*\)")
-_CHOICE = re.compile(r" (?:or|ou) ")
+CHOICE = re.compile(r" (?:or|ou) ")
+
+
+def split_cell(words: str) -> list[str]:
+    """Split the words of a cell into the things that it lists, without remarks in parentheses."""
+    return [part.strip() for part in _SEPARATOR.split(_REMARK.sub("", words))]
 
 
 class DependencyCells:
@@ -27,15 +32,24 @@ class DependencyCells:
 
     def read(self, passage: Passage) -> Iterator[Pair]:
         position = passage.section.entry
-        if position is None or _CHOICE.search(passage.awaited):
+        if position is None or CHOICE.search(passage.awaited):
             return
-        for part in _SEPARATOR.split(_REMARK.sub("", passage.awaited)):
-            nodes = self._look_up(part.strip(), position, passage)
+        for part in split_cell(passage.awaited):
+            nodes = self._look_up(part, passage)
             if nodes and position not in nodes:
                 yield nodes, (position,)
 
-    def _look_up(self, words: str, position: int, passage: Passage) -> Nodes:
-        if not words or "#" in words:
+    def _look_up(self, words: str, passage: Passage) -> Nodes:
+        if "#" not in words and not _PATH.fullmatch(words):
+            groups = self._names.find_groups(words, passage.section)
+            if groups and groups[0].begin == 0 and not groups[0].is_bare:
+                return groups[0].nodes
+        return self.find_by_words(words, passage)
+
+    def find_by_words(self, words: str, passage: Passage) -> Nodes:
+        """Find the rows that have the file or the title ``words``."""
+        position = passage.section.entry
+        if position is None or not words or "#" in words:
             return ()
         if _PATH.fullmatch(words):
             rows = [
@@ -44,7 +58,4 @@ class DependencyCells:
                 if row != position and (f"/{path}".endswith(f"/{words}") or "/" not in path)
             ]
             return tuple([row for row in rows if row < position] or rows[:1])
-        groups = self._names.find_groups(words, passage.section)
-        if groups and groups[0].begin == 0 and not groups[0].is_bare:
-            return groups[0].nodes
         return self._names.find_title(words)

@@ -5,18 +5,20 @@ Only a split uses it, and a person sees the result before it counts. Issues that
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
 
 from bot.text.entries import Outline
+from bot.text.markdown.document import Document
+from bot.text.order.awaited import Awaited, read_awaited
 from bot.text.order.wording import AFTER
-from bot.text.plan import columns
+from bot.text.outline import read_outline
 from bot.text.plan.numbering import PHASE, TAG, read_task_number
 from bot.text.plan.places import Place
 from bot.text.plan.steps import MARK, read_phase_name
 from bot.text.plan.table import is_dependency_column
-from bot.text.relations import folded, unaccented
+from bot.text.relations import Grammar, folded, unaccented
 
 _SIDE_BY_SIDE = re.compile(r"\b(?:user story|parallel\w*|independ\w+|any ?time)\b")
 _STORY = re.compile(r"\buser story\b")
@@ -44,10 +46,15 @@ class TaskOrder:
     """What comes right before each entry by its phase and number."""
     missing: dict[int, str] = field(default_factory=dict)
     """The phase that an entry waits for, if the plan lacks it. The entry then follows the phases before it."""
+    items: dict[int, list[str]] = field(default_factory=dict)
+    """The names of the items in an entry's cells of dependencies."""
+    unclear: defaultdict[int, list[str]] = field(default_factory=lambda: defaultdict(list))
+    """The words for what an entry waits for that name nothing in the plan."""
 
 
-def order_tasks(outline: Outline, places: Sequence[Place]) -> TaskOrder:
-    return _Convention(outline, places).read()
+def order_tasks(document: Document, grammar: Grammar, places: Sequence[Place]) -> TaskOrder:
+    outline = read_outline(document, grammar)
+    return _Convention(outline, places).read(read_awaited(document, grammar, outline, places))
 
 
 def find_phase(place: Place) -> Place | None:
@@ -72,7 +79,8 @@ class _Convention:
         for task in self._tasks:
             self._phases[find_phase(task)].append(task)
 
-    def read(self) -> TaskOrder:
+    def read(self, cells: Mapping[int, Awaited]) -> TaskOrder:
+        self._note_cells(cells)
         self._order_phases()
         for phase, tasks in self._phases.items():
             for batches in self._list_sequences(phase, tasks):
@@ -92,6 +100,15 @@ class _Convention:
             self._ordered_groups.append(later)
             for start in later - earlier:
                 self._order.stated[start] |= earlier - later
+
+    def _note_cells(self, cells: Mapping[int, Awaited]) -> None:
+        for start, awaited in cells.items():
+            self._add_usual(awaited.rows, [start])
+            if awaited.all_above:
+                above = [task.line.start for task in self._tasks if task.line.start < start]
+                self._add_usual(above, [start])
+            self._order.items[start] = awaited.items
+            self._order.unclear[start] += awaited.unclear
 
     def _add_usual(self, earlier: Batch, later: Batch) -> None:
         for start in later:
@@ -156,14 +173,17 @@ class _Convention:
                     for name in self._list_awaited_phases(task, phase)
                     if folded(name) not in known
                 ]
-                if missing:
-                    self._order.missing[task.line.start] = missing[0]
-                    self._add_usual(before, [task.line.start])
+                start = task.line.start
+                unclear = [words for words in self._order.unclear[start] if words not in missing]
+                self._order.unclear[start] = unclear if before else unclear + missing
+                if missing and before:
+                    self._order.missing[start] = missing[0]
+                    self._add_usual(before, [start])
             before += (task.line.start for task in tasks if phase)
 
     def _list_awaited_phases(self, task: Place, phase: Place | None) -> Iterator[str]:
-        for cell in filter(columns.is_dependency_cell, task.cells):
-            yield from re.findall(r"(?i)\bphase [0-9]{1,3}\b(?!\.[0-9])", cell.words)
+        for words in self._order.unclear[task.line.start]:
+            yield from re.findall(r"(?i)^phase [0-9]{1,3}$", words)
         for place in filter(None, (task, phase)):
             yield from _AWAITED_PHASE.findall(unaccented(place.line.text))
 

@@ -92,6 +92,10 @@ class Names:
                 if label and label[1]:
                     self._labelled[label].append(section)
 
+    def add_label(self, label: Label, section: Section) -> None:
+        """Let ``label`` also mean ``section``."""
+        self._labelled[label].append(section)
+
     def number_entries(self, section: Section, first: int) -> None:
         """Name the entries of the only list near ``section`` by their places, unless they have names."""
         while not section.work and section.parent:

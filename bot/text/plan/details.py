@@ -20,6 +20,7 @@ from bot.text.plan.topics import introduces_criteria
 LONGEST = 1_000
 """The most code points of one line of details."""
 _CRITERION_NUMBER = re.compile(r"^#[0-9]{1,3} ")
+_ROW_NUMBER = re.compile(r"[#№]?[0-9]+\.?")
 _REPOSITORY_PREFIX = re.compile(
     r"(?:\[(?P<bracketed>[\w./-]+)\] ?:?|(?P<named>[\w./-]+) ?(?::| [—–]))\s+(?=\S)"
 )
@@ -159,6 +160,8 @@ class Details:
             words = ""
         elif cell.header and re.search(r"\w", cell.header.text):
             words = f"{self._show(cell.header)}: {words}"
+        elif _ROW_NUMBER.fullmatch(words):
+            words = ""
         return Words(words, cell.line.start, cell.line.end)
 
     def _show(self, line: Line) -> str:

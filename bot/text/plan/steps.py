@@ -33,6 +33,11 @@ _ENDS_DONE = re.compile(
 _DROPPED_STATUS = re.compile(
     r"\W*(?:cancell?ed|dropped|won.?t|rejected|obsol[eè]te|annul|abandon|rejet)", re.IGNORECASE
 )
+_POSTPONED_STATUS = re.compile(
+    r"\W*(?:postponed|deferred|on hold|paused|later|report[ée]e?s?\b|diff[ée]r[ée]|ajourn|suspendu"
+    r"|en pause|plus tard)",
+    re.IGNORECASE,
+)
 _OF_STEPS = re.compile(
     r"\b(?:plan|planning|roadmap|backlog|steps|milestones|deliverables?|epics|breakdown|implementation"
     r"|etapes|livrables?|feuille de route|chantiers?|jalons"
@@ -187,11 +192,27 @@ def _announces_steps(title: str) -> bool | None:
     return True if _OF_STEPS.search(folded(title)) else None
 
 
-def _is_row_of_work(place: Place) -> bool:
-    if not place.cells or place.topic in _NO_WORK or any(outer.has_box for outer in place.above):
-        return False
+def is_postponed(place: Place) -> bool:
+    """Whether ``place`` is a row with a status such as "Postponed"."""
+    return _has_status(place, _POSTPONED_STATUS)
+
+
+def is_dropped_work(place: Place) -> bool:
+    """Whether ``place`` is a row that would be a step, but has a status such as "Cancelled"."""
+    return _has_status(place, _DROPPED_STATUS) and _is_in_table_of_work(place)
+
+
+def _has_status(place: Place, kind: re.Pattern[str]) -> bool:
     status = columns.find_cell(place.cells, columns.STATUS)
-    if status and _DROPPED_STATUS.match(status.line.text):
+    return bool(status and kind.match(status.line.text))
+
+
+def _is_row_of_work(place: Place) -> bool:
+    return _is_in_table_of_work(place) and not _has_status(place, _DROPPED_STATUS)
+
+
+def _is_in_table_of_work(place: Place) -> bool:
+    if not place.cells or place.topic in _NO_WORK or any(outer.has_box for outer in place.above):
         return False
     if re.fullmatch(r"\W*total\W*", place.line.text, re.IGNORECASE):
         return False

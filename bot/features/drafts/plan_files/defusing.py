@@ -21,6 +21,11 @@ _COMMAND = r"(?<![^\s>]) \\?/ecos (?![\w/.-])"
 _LIVE = rf"(?P<live> (?<![a-z0-9]) (?!(?<=&)\#[0-9]+;) (?: {_PERSON} | {_NUMBER} )+ | {_COMMAND} )"
 _ATTRIBUTE = r"""[a-z_:][\w.:-]* (?: \s*=\s* (?: "[^"]*" | '[^']*' | [^\s"'=<>`]+ ) )?"""
 _TAG = rf"</?[a-z][a-z0-9-]* (?: \s+ {_ATTRIBUTE} )* \s* /?>"
+_ELEMENTS = (
+    "a|abbr|b|blockquote|br|caption|center|cite|code|dd|del|details|div|dl|dt|em|h[1-6]|hr|i|img|ins|kbd|li|mark|ol"
+    "|p|picture|pre|q|s|samp|small|source|span|strike|strong|sub|summary|sup|table|tbody|td|tfoot|th|thead|tr|tt|u|ul|var"
+)
+"""Any other word in angle brackets, as in ``/export/<id>``, is text that GitHub would hide."""
 _IN_HTML = re.compile(rf"{_LIVE} | {_TAG}", re.VERBOSE | re.IGNORECASE)
 _IN_MARKDOWN = re.compile(
     rf"""
@@ -28,6 +33,7 @@ _IN_MARKDOWN = re.compile(
     | \\.                                                  # an escaped character
     | (?P<ticks>`+) (?!`) .+? (?<!`) (?P=ticks) (?!`)      # code
     | (?P<stray>`+)
+    | (?P<placeholder> < (?! (?:{_ELEMENTS}) [\s>] ) [a-z] [a-z0-9 -]* > )
     | {_TAG}
     | \]\( [^\s()]* \)                                     # the address of a link
     | \b https?://[a-z0-9] [^\s<>`]*
@@ -81,7 +87,7 @@ def _escape_opening(name: str, lines: list[str], first: int) -> str:
 
 def defuse_title(title: str) -> str:
     """Return ``title`` without mentions and bare numbers of items. A title shows code, but hides no comment."""
-    return _defuse_markdown(title).replace(_SEPARATOR, " ")
+    return _defuse_markdown(title).replace(_SEPARATOR, " ").replace("\\<", "<")
 
 
 def _defuse_markdown(block: str) -> str:
@@ -92,6 +98,8 @@ def _turn_into_code(found: re.Match[str]) -> str:
     """A backtick without a partner is escaped, since it would pair with a new one."""
     if found["stray"]:
         return "\\`" * len(found["stray"])
+    if found["placeholder"]:
+        return f"\\{found[0]}"
     if not found["live"]:
         return found[0]
     shown = _show(found["live"])

@@ -24,6 +24,10 @@ _PLAN_NAME = re.compile(
     r"(?P<name>[\w./-]{1,200}\.md\b|(?:[A-Z]{1,12}|task)(?:-[A-Z][A-Z0-9_]*)*-[0-9]+(?:\.[0-9]+)*(?:-\w+)*(?:\.md)?"
     r"|(?:PRD|EPIC|INTENT|MOC)(?:-[A-Z0-9_]+)+)(?![\w-])"
 )
+_OWN_DOCUMENT = re.compile(
+    r"(?<![\w./-])(?:\./)?(?:plan|spec|research|data-model|quickstart)\.md\b"
+)
+"""The files beside a list of tasks from which a tool made it. It calls them its prerequisites."""
 _NO_PLAN = re.compile(r"(?:ADR|UTF|ISO|SHA|RFC|AES|CVE|PEP|TLS|HTTP|GPT|README)\b", re.IGNORECASE)
 _NO_REPOSITORY = re.compile(
     r"and|et|or|ou|the|le|la|les|du|de|of|on|see|voir|after|apres|après|puis|then|requires|needs|-",
@@ -91,7 +95,7 @@ def _read_statement(place: Place, source: str) -> str:
     words = " : ".join(show_line(line, source) for line in lines or [place.line])
     label, _, value = words.partition(":")
     if _WAITS.fullmatch(folded(label)):
-        return value
+        return _OWN_DOCUMENT.sub("", value) if "prerequis" in folded(label) else value
     is_under_heading = any(_WAITS.fullmatch(folded(title.line.text)) for title in place.titles[:1])
     is_reverse = re.match(
         r"\W*(?:blocks|(?:de)?bloque|parent|requis par|required by)\b", folded(label)

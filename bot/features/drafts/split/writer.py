@@ -1,7 +1,7 @@
 """Makes the text of a proposal: from a crew's answer, or else with one issue for each open line."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from bot.crews.brief import Brief
@@ -104,7 +104,7 @@ class _Writer:
         brief = replace(self._brief, text=self._source)
         verified = verify(Proposal(issues, ()), brief, self._audience, by_model=False)
         doubts = {one.key: similar[one.lines[0]] for one in issues if one.lines[0] in similar}
-        return self.text(verified, signature, doubts)
+        return self.text(verified, signature, doubts, split.held)
 
     def _similar(self) -> dict[FactId, IssueId]:
         """Work that is already some line's is not compared."""
@@ -125,8 +125,14 @@ class _Writer:
         issue = replace(one.issue, needs=(*one.issue.needs, *map(str, map(audience.short, more))))
         return replace(one, issue=issue, waits_for=(*one.waits_for, *more))
 
-    def text(self, verified: Verified, signature: str, doubts: Mapping[str, IssueId]) -> Made:
-        """``doubts``: for the key of an issue, existing work that may be the same."""
+    def text(
+        self,
+        verified: Verified,
+        signature: str,
+        doubts: Mapping[str, IssueId],
+        held: Collection[str] = (),
+    ) -> Made:
+        """``doubts``: for the key of an issue, existing work that may be the same. ``held``: other keys not to tick."""
         issues, problems = [*map(self._with_requirements, verified.issues)], [*verified.problems]
         for one in tuple(issues):
             written = self._written(one)
@@ -140,7 +146,7 @@ class _Writer:
                 f"## {self._say.title()}\n\n{signature}",
                 *self._point_out_addresses(issues),
                 *self._name_awaited_plans(),
-                *(self._issues(issues, doubts) if issues else [self._say.no_issue()]),
+                *(self._issues(issues, doubts, held) if issues else [self._say.no_issue()]),
                 *self._left_out(issues, verified, problems),
             )
             if misfit(text := "\n\n".join(parts), AROUND) is None:
@@ -173,10 +179,16 @@ class _Writer:
                 if repo := repository_named(file.rpartition(":")[0], self._audience):
                     yield repo
 
-    def _issues(self, issues: Sequence[Checked], doubts: Mapping[str, IssueId]) -> Iterator[str]:
+    def _issues(
+        self, issues: Sequence[Checked], doubts: Mapping[str, IssueId], held: Collection[str]
+    ) -> Iterator[str]:
         audience, written = self._audience, [*map(self._written, issues)]
         unwanted = list_unticked(self._brief.wish)
-        unticked = {*doubts, *(one.key for one in written if unwanted.get(one.key) == one.title)}
+        unticked = {
+            *doubts,
+            *held,
+            *(one.key for one in written if unwanted.get(one.key) == one.title),
+        }
         yield "\n".join(comment.row(one, ticked=one.key not in unticked) for one in written)
         labels = {one.key: f"{one.key} {one.repository}: {one.title}" for one in written}
         for item in (item for one in issues for item in one.waits_for):

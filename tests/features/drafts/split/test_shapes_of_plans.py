@@ -3,7 +3,11 @@
 import pytest
 
 from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES
+from bot.features.drafts.plan_files.defusing import defuse
 from bot.features.drafts.split import comment
+from bot.features.drafts.split.plan_header import find_awaited_plans
+from bot.github.own.seal import sealed
+from bot.vocabulary import Instant
 from tests.features.drafts.split.test_split import HERE, World, proposed
 
 long = pytest.mark.long
@@ -174,3 +178,76 @@ def test_steps_are_no_pieces_beside_work_that_implements_the_plan():
     world.flow()
 
     assert world.counts() == (1, 0)
+
+
+def write_table(*cells):
+    rows = (f"| T{nth} | Move shelf {nth} | {cell} |\n" for nth, cell in enumerate(cells, start=1))
+    return "## Tasks\n| ID | Task | Depends on | Status |\n|---|---|---|---|\n" + "".join(rows)
+
+
+def test_no_dependency_in_a_cell_is_dropped_unnoticed():
+    cells = ["Aucune", "—", "Toutes les précédentes", "T1, gerivdb/FLUENCE#20", "FLUENCE#20"]
+    world = proposed(write_table(*cells, "T1, T99", "T6", "T2, FLUENCE#999", "T1 ou T2", "?"))
+    proposal = world.said(HERE)[-1]
+
+    assert read_needs(world) == {
+        "T1 Move shelf 1": [],
+        "T2 Move shelf 2": [],
+        "T3 Move shelf 3": ["T1 Move shelf 1", "T2 Move shelf 2"],
+        "T4 Move shelf 4": ["T1 Move shelf 1", "FLUENCE#20"],
+        "T5 Move shelf 5": ["FLUENCE#20"],
+    }
+    assert len(comment.read(proposal).unticked) == 5
+    assert "is not ticked: it waits for `T99`" in proposal
+    assert "is not ticked: it waits for `FLUENCE#999`" in proposal
+    assert "Also not ticked, for depending on such an issue: N7." in proposal
+
+
+@long
+def test_column_gives_rows_their_phase_and_their_number_is_no_detail():
+    header = "## Tasks\n| # | Phase | Task | Depends on |\n|---|---|---|---|\n"
+    rows = "| 1 | 1 | Read it | |\n| 2 | 1 | Sort it | |\n| 3 | 2 | Write it | Phase 1 |\n"
+    world = proposed(f"{header}{rows}| 4 | 3 | Send it | Phase 7 |")
+
+    assert read_needs(world) == {"Read it": [], "Sort it": [], "Write it": ["Read it", "Sort it"]}
+    assert "the phases above it" not in world.said(HERE)[-1]
+    assert "- 1" not in read_issues(world)[0].body.splitlines()
+
+
+@long
+def test_postponed_row_is_not_ticked_and_a_dropped_one_is_named():
+    world = proposed(write_table("| À faire", "| Reporté", "| Abandonné"))
+
+    assert read_needs(world) == {"T1 Move shelf 1": []}
+    assert "N2 is not ticked: the plan says that it is postponed" in world.said(HERE)[-1]
+    assert "the plan has dropped: `T3 Move shelf 3`" in world.said(HERE)[-1]
+
+
+@long
+def test_signature_of_ecos_is_no_criterion():
+    plan = "## Tasks\n- [ ] Saw\n## Acceptance criteria\n- [ ] It is straight"
+    world = proposed(sealed(plan, "Written by ecos.", b"key", Instant(1), "issues"))
+
+    assert read_issues(world)[0].body.endswith("must meet:\n\n- It is straight")
+
+
+STORY = """**Prerequisites**: plan.md (required), spec.md, ../002-login/tasks.md
+
+## Phase 1: User Story 1 - Export
+### Tests
+- [ ] T001 [US1] Write a failing test
+### Implementation
+- [ ] T002 [US1] Add the route /export/<id> to <b>it</b>
+"""
+
+
+@long
+def test_story_keeps_its_placeholders_and_names_the_heading_of_all_its_lines():
+    body = read_issues(proposed(defuse(STORY)))[0].body
+
+    assert "T002 Add the route `/export/<id>` to it" in body
+    assert "which stand under `Phase 1: User Story 1 - Export`" in body
+
+
+def test_documents_beside_a_list_of_tasks_are_no_plans_that_it_waits_for():
+    assert find_awaited_plans(STORY) == ["../002-login/tasks.md"]

@@ -9,23 +9,29 @@ from bot.crews.brief import WORDS_LIMIT
 from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, ProposedIssue
 from bot.features.drafts.split.left_out import show_words
 from bot.features.drafts.split.texts import TEXTS
-from bot.features.drafts.split.verify import MOST_NEEDS, destinations, repository_named
+from bot.features.drafts.split.verify import MOST_NEEDS, destinations, item_named, repository_named
 from bot.features.drafts.split.without_model.line_order import LineOrder
 from bot.features.drafts.split.without_model.titles import title_of, write_inert
+from bot.github.own.seal import seal_in
 from bot.orchestrator.say.audience import Audience
+from bot.state.visibility import may_know
 from bot.text.entries import Entry, EntryKind
 from bot.text.markdown.reader import read
 from bot.text.order.convention import find_phase, order_tasks
-from bot.text.outline import outline, read_outline
+from bot.text.outline import outline
+from bot.text.plan.columns import choose_title_cells
 from bot.text.plan.details import Details, Words
 from bot.text.plan.numbering import TAG, TASK_ID, find_section_numbers
 from bot.text.plan.places import list_body_lines, place_lines
+from bot.text.plan.steps import is_dropped_work, is_postponed
 from bot.text.relations import grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.listing import read_listing
 
 _ABOUT_TESTS = re.compile(r"\btests?\b", re.IGNORECASE)
+_MOST_NAMED = 10
+"""A remark names so many lines or dependencies."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +39,8 @@ class LineIssues:
     issues: tuple[ProposedIssue, ...]
     remarks: tuple[Markdown, ...]
     """What the person who approves should know about the plan."""
+    held: frozenset[str]
+    """The keys of the issues to propose unticked. The remarks say why."""
 
 
 class LineSplitter:
@@ -49,12 +57,14 @@ class LineSplitter:
         document = read(source)
         self._entries = outline(document, grammar(), WORDS_LIMIT)
         self._entry_at = {entry.start: entry for entry in self._entries}
-        body_lines = list_body_lines(document)
+        seal = seal_in(source)
+        signature = seal.note_span if seal else range(0)
+        body_lines = [line for line in list_body_lines(document) if line.start not in signature]
         self._section_numbers = find_section_numbers(body_lines)
         places = place_lines(body_lines, source)
         self._place_at = {place.line.start: place for place in places}
         self._details = Details(self._entries, places, source)
-        self._order = order_tasks(read_outline(document, grammar()), places)
+        self._order = order_tasks(document, grammar(), places)
         for entry in self._entries:  # A line waits for those that are nested in it.
             if entry.under is not None and entry.is_work:
                 self._order.stated[self._entries[entry.under].start].add(entry.start)
@@ -62,18 +72,42 @@ class LineSplitter:
         self._titles = Counter(self._read_home(self._entry_at[start]) for start in lines)
 
     def split(self, doubtful: Collection[FactId]) -> LineIssues:
-        """Make the first issues that can be done. The ``doubtful`` lines come last."""
+        """Make the first issues that can be done. The ``doubtful`` lines come last; those held back are chosen last."""
         groups = self._group_lines()
-        groups.sort(key=lambda group: self._lines[group[0]] in doubtful)
+        held = {group for group in groups if self._list_unclear(group) or self._is_postponed(group)}
+        groups.sort(key=lambda group: self._lines[group[0]] in doubtful or group in held)
         order = LineOrder(groups, self._order, self._find_open_items())
         chosen = order.choose_first(MOST_ISSUES)
+        chosen.sort(key=lambda group: (self._lines[group[0]] in doubtful, group))
         keys = {group: f"N{nth}" for nth, group in enumerate(chosen, start=1)}
         issues = []
         for group in chosen:
             needs = [keys[other] for other in order.list_groups_before(group) if other in keys]
-            needs += (str(self._audience.short(item)) for item in order.list_items_before(group))
+            items = [*order.list_items_before(group), *self._find_named_items(group).values()]
+            needs += (str(self._audience.short(item)) for item in dict.fromkeys(items) if item)
             issues.append(self._make_issue(keys[group], group, needs))
-        return LineIssues(tuple(issues), tuple(self._list_remarks(keys)))
+        waiting = [keys[group] for group in order.list_waiting(held) if group in keys]
+        unticked = {*waiting, *(keys[group] for group in held if group in keys)}
+        remarks = tuple(self._list_remarks(keys, waiting))
+        return LineIssues(tuple(issues), remarks, frozenset(unticked))
+
+    def _find_named_items(self, group: Sequence[int]) -> dict[str, IssueId | None]:
+        """Look up the items in the cells of dependencies. ``None``: the issue cannot wait for it."""
+        repo, _ = self._read_home(self._entry_at[group[0]])
+        found: dict[str, IssueId | None] = {}
+        for name in (name for start in group for name in self._order.items.get(start, ())):
+            item = item_named(name, self._audience)
+            is_visible = item is not None and may_know(self._audience.state, item.repo, repo)
+            found[name] = item if is_visible and item != self._plan else None
+        return found
+
+    def _list_unclear(self, group: Sequence[int]) -> list[str]:
+        """List what the lines wait for that is neither work of the plan nor a known item."""
+        unclear = [words for start in group for words in self._order.unclear[start]]
+        return unclear + [name for name, item in self._find_named_items(group).items() if not item]
+
+    def _is_postponed(self, group: Sequence[int]) -> bool:
+        return any(is_postponed(place) for place in map(self._place_at.get, group) if place)
 
     def _group_lines(self) -> list[tuple[int, ...]]:
         """Each line is an issue. But a story with a task for its tests is one: alone, those could not pass."""
@@ -144,10 +178,21 @@ class LineSplitter:
     def _find_above(self, entry: Entry) -> Entry | None:
         return None if entry.under is None else self._entries[entry.under]
 
+    def _find_above_all(self, entries: Sequence[Entry]) -> Entry | None:
+        """Find the nearest line or heading that all ``entries`` stand under."""
+        shared = self._list_above(entries[0])
+        for entry in entries[1:]:
+            shared = [outer for outer in self._list_above(entry) if outer in shared]
+        return shared[0] if shared else None
+
+    def _list_above(self, entry: Entry) -> list[Entry]:
+        above = self._find_above(entry)
+        return [above, *self._list_above(above)] if above else []
+
     def _write_body(self, entries: Sequence[Entry]) -> str:
         """Write the lines with their details, then their criteria, then what they share with other lines."""
         first = entries[0]
-        above = self._find_above(first)
+        above = self._find_above_all(entries)
         under = show_words(above.words) if above else ""
         rows: list[str] = []
         if len(entries) == 1:
@@ -177,13 +222,34 @@ class LineSplitter:
         rows = [f"- {write_inert(line, self._source)}" for line in lines]
         return [f"\n{label}\n\n{rows[0]}" if label else f"\n{rows[0]}", *rows[1:]]
 
-    def _list_remarks(self, keys: Mapping[tuple[int, ...], str]) -> Iterator[Markdown]:
+    def _list_remarks(
+        self, keys: Mapping[tuple[int, ...], str], waiting: Sequence[str]
+    ) -> Iterator[Markdown]:
         for group, key in keys.items():
             if phase := self._order.missing.get(group[0]):
                 yield self._say.missing_phase(key=key, phase=show_words(phase))
+            if unclear := self._list_unclear(group):
+                yield self._say.unclear_dependency(key=key, names=_show_first(unclear))
+            if self._is_postponed(group):
+                yield self._say.postponed_line(key=key)
+        if waiting:
+            yield self._say.waits_for_unticked(names=", ".join(waiting))
+        dropped = [
+            " ".join(cell.words for cell in choose_title_cells(place.cells))
+            for place in filter(is_dropped_work, self._place_at.values())
+        ]
+        if dropped:
+            yield self._say.dropped_lines(names=_show_first(dropped))
         criteria = [entry for entry in self._entries if entry.criterion]
         if criteria and all(entry.ticked for entry in criteria):
             yield self._say.criteria_all_ticked()
+
+
+def _show_first(names: Sequence[str]) -> Markdown:
+    shown = [show_words(name) for name in names[:_MOST_NAMED]]
+    if len(names) > _MOST_NAMED:
+        shown.append(Markdown("…"))
+    return Markdown(", ").join(shown)
 
 
 def _fit(rows: Sequence[str], ending: str) -> str:

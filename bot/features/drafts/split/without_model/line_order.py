@@ -1,6 +1,6 @@
 """Turns the order of a plan's lines into dependencies among the issues for them. Pure."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot.text.order.convention import TaskOrder
 from bot.vocabulary import IssueId
@@ -37,6 +37,11 @@ class LineOrder:
             if len(needed) <= most:
                 chosen = needed
         return [group for group in self._groups if group in chosen] or [*self._groups[:most]]
+
+    def list_waiting(self, groups: Collection[Group]) -> list[Group]:
+        """List the other groups that wait for any of ``groups``, at any depth."""
+        others = (group for group in self._groups if groups and group not in groups)
+        return [group for group in others if not self._reach([group]).isdisjoint(groups)]
 
     def list_groups_before(self, group: Group) -> list[Group]:
         return sorted(self._before[group])
