@@ -13,7 +13,6 @@ from bot.text.entries import Outline
 from bot.text.markdown.document import Document
 from bot.text.order.awaited import Awaited, read_awaited
 from bot.text.order.wording import AFTER
-from bot.text.outline import read_outline
 from bot.text.plan.numbering import PHASE, TAG, read_task_number
 from bot.text.plan.places import Place
 from bot.text.plan.steps import MARK, read_phase_name
@@ -52,8 +51,9 @@ class TaskOrder:
     """The words for what an entry waits for that name nothing in the plan."""
 
 
-def order_tasks(document: Document, grammar: Grammar, places: Sequence[Place]) -> TaskOrder:
-    outline = read_outline(document, grammar)
+def order_tasks(
+    document: Document, grammar: Grammar, outline: Outline, places: Sequence[Place]
+) -> TaskOrder:
     return _Convention(outline, places).read(read_awaited(document, grammar, outline, places))
 
 

@@ -18,7 +18,7 @@ from bot.state.visibility import may_know
 from bot.text.entries import Entry, EntryKind
 from bot.text.markdown.reader import read
 from bot.text.order.convention import find_phase, order_tasks
-from bot.text.outline import outline
+from bot.text.outline import outline, read_outline
 from bot.text.plan.columns import choose_title_cells
 from bot.text.plan.details import Details, Words
 from bot.text.plan.numbering import TAG, TASK_ID, find_section_numbers
@@ -64,7 +64,7 @@ class LineSplitter:
         places = place_lines(body_lines, source)
         self._place_at = {place.line.start: place for place in places}
         self._details = Details(self._entries, places, source)
-        self._order = order_tasks(document, grammar(), places)
+        self._order = order_tasks(document, grammar(), read_outline(document, grammar()), places)
         for entry in self._entries:  # A line waits for those that are nested in it.
             if entry.under is not None and entry.is_work:
                 self._order.stated[self._entries[entry.under].start].add(entry.start)
