@@ -193,11 +193,11 @@ class Lookups(Passages):
         discussion = await self._fetch_comments(DISCUSSION_LIMIT)
         texts = (brief.text, *(comment.text for comment in discussion.comments))
         brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
-        check = partial(
-            verify.verify,
+        findings = verify.Findings(
             without_issues=frozenset(self._without_issues),
             quotes_code=self._code.make_guard(brief, is_resumed=self._is_resumed),
         )
+        check = partial(verify.verify, findings=findings)
         return await self._context.in_thread(partial(check, marked, brief, self._audience()))
 
     def describe_unseen(self, brief: Brief) -> list[Markdown]:

@@ -29,6 +29,8 @@ from bot.features.drafts.split.wording import (
     are_told_apart,
     find_addresses,
     find_fetched_addresses,
+    has_name,
+    keep_words,
     read_rendered,
 )
 from bot.orchestrator.inputs import name_lookup
@@ -126,23 +128,26 @@ class Verified:
     """Only their reasons are verified here; ``dependency_check.py`` does the rest."""
 
 
+@dataclass(frozen=True, slots=True)
+class Findings:
+    """What the planner's lookups have shown, and the state does not know."""
+
+    without_issues: frozenset[RepoId] = frozenset()
+    """The repositories that have issues turned off."""
+    quotes_code: Callable[[str, RepoId], bool] = lambda _text, _where: False
+    """Whether a text has code that the readers of a repository may not see."""
+
+
 def verify(
     proposal: Proposal,
     brief: Brief,
     audience: Audience,
     *,
     by_model: bool = True,
-    without_issues: frozenset[RepoId] = frozenset(),
-    quotes_code: Callable[[str, RepoId], bool] = lambda _text, _where: False,
+    findings: Findings | None = None,
 ) -> Verified:
-    """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work.
-
-    ``without_issues``: the repositories that are known to have issues turned off. ``quotes_code``: whether a text has
-    code that the readers of a repository may not see.
-    """
-    verifier = _Verifier(
-        proposal, brief, audience, by_model, without_issues=without_issues, quotes_code=quotes_code
-    )
+    """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work."""
+    verifier = _Verifier(proposal, brief, audience, by_model, findings or Findings())
     kept, problems = dict[str, Checked](), list[Problem]()
     keys = Counter(one.key for one in proposal.issues)
     for place, issue in enumerate(proposal.issues):
@@ -254,16 +259,14 @@ class _Verifier:
         brief: Brief,
         audience: Audience,
         by_model: bool,
-        *,
-        without_issues: frozenset[RepoId],
-        quotes_code: Callable[[str, RepoId], bool],
+        findings: Findings,
     ) -> None:
-        self._quotes_code = quotes_code
+        self._quotes_code = findings.quotes_code
         self._brief, self._audience, self._by_model = brief, audience, by_model
         self._state, self._keys = audience.state, {one.key for one in proposal.issues}
-        self._destinations = {*destinations(brief.target, audience)} - without_issues
+        self._destinations = {*destinations(brief.target, audience)} - findings.without_issues
         self._plan = join_given_texts(brief)
-        self._words = _bare(self._plan)
+        self._words = keep_words(self._plan)
 
     def problems(self, issue: ProposedIssue) -> Iterator[Problem]:
         for flaw in self._flaws(issue):
@@ -333,12 +336,12 @@ class _Verifier:
     ) -> tuple[LeftOut, ...]:
         """Return what ``Verified.left_out`` has. Words that the plan lacks are not shown as the plan's."""
         lines = [line.id for line in self._brief.theory]
-        ids = {_bare(line.words): line.id for line in self._brief.theory}
+        ids = {keep_words(line.words): line.id for line in self._brief.theory}
         found: dict[str, LeftOut] = {
             line: LeftOut(line, "") for line in lines if line not in covered
         }
         for entry in entries:
-            line = ids.get(_bare(entry.line), entry.line)
+            line = ids.get(keep_words(entry.line), entry.line)
             why = self.reason(entry.why)
             if not why or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
                 continue
@@ -406,10 +409,10 @@ class _Verifier:
             yield from self._text_flaws(text, there)
 
     def _is_quoted(self, quote: str) -> bool:
-        words = _bare(quote)
+        words = keep_words(quote)
         if len(words) >= SHORTEST_QUOTE and words in self._words:
             return True
-        return any(words == _bare(line.words) for line in self._brief.theory)
+        return any(words == keep_words(line.words) for line in self._brief.theory)
 
     def _text_flaws(self, text: str, there: Audience) -> Iterator[Flaw]:
         """``there``: its readers once it is filed."""
@@ -459,28 +462,19 @@ class _Verifier:
         name, folded = hidden.name.name, text.casefold()
         if name.casefold() not in folded:
             return False
-        if _has(text, re.escape(str(hidden.name))):
-            return not _has(self._plan, re.escape(str(hidden.name)))
+        if has_name(text, re.escape(str(hidden.name))):
+            return not has_name(self._plan, re.escape(str(hidden.name)))
         word = re.escape(name)
-        if repository_named(name, self._audience) not in (None, hidden.id) or _has(
+        if repository_named(name, self._audience) not in (None, hidden.id) or has_name(
             self._plan, word
         ):
             return False
         if not name.isalpha():
-            return _has(text, word)
+            return has_name(text, word)
         # It may be an ordinary word, unless it has the name's capitals within a sentence.
         spelled = rf"(?<=\w )(?-i:{word})" if name.istitle() else f"(?-i:{word})"
         called = rf"`{word}`|{word} ?#[0-9]+|{word} {_KIND}|{_KIND} {word}"
-        return _has(text, called if name.islower() else f"{called}|{spelled}")
-
-
-def _has(text: str, name: str) -> bool:
-    return re.search(rf"(?<![^\W_])(?:{name})(?![^\W_])", text, re.IGNORECASE) is not None
-
-
-def _bare(text: str) -> str:
-    """Only the words, so that a quote need not repeat Markdown."""
-    return " ".join(re.findall(r"[^\W_]+", text.casefold()))
+        return has_name(text, called if name.islower() else f"{called}|{spelled}")
 
 
 def _below(key: str, after: Mapping[str, Sequence[str]]) -> set[str]:

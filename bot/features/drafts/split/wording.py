@@ -79,3 +79,13 @@ def _find_goal(title: str) -> set[str]:
     """Return the words after the last "to", as in "from euros to dollars"."""
     _, *ends = _TOWARDS.split(title)
     return set(keys(ends[-1])) if ends else set()
+
+
+def has_name(text: str, pattern: str) -> bool:
+    """Whether ``pattern`` matches whole words of ``text``, in any case."""
+    return re.search(rf"(?<![^\W_])(?:{pattern})(?![^\W_])", text, re.IGNORECASE) is not None
+
+
+def keep_words(text: str) -> str:
+    """Return only the words of ``text``, so that a quote need not repeat Markdown."""
+    return " ".join(re.findall(r"[^\W_]+", text.casefold()))
