@@ -106,6 +106,8 @@ class ReadText:
     reading: ParsedText
     stands: bool = True
     keys: frozenset[str] = frozenset()
+    is_known: bool = False
+    """The state has these very words already, as when an import was faster than their webhook."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,7 +238,7 @@ def hear(
     claims = reading.claims if stands else ()
     if (claims, placed) != (reading.claims, reading.placed):
         reading = replace(reading, claims=claims, placed=placed)
-    return ReadText(incoming, reading, stands, keys)
+    return ReadText(incoming, reading, stands, keys, _same_words(incoming, contents))
 
 
 def _commands(

@@ -66,9 +66,11 @@ def _corrected(origin: Origin, now: tuple[str, ...], situation: Situation) -> De
 def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation) -> Decision:
     """The commands of one text: 👀, one reply, and 🚀 or 😕."""
     origin, text, new = heard.incoming.origin, heard.incoming.text, heard.reading.placed
-    if not heard.stands:  # a mistake in a text that was edited since needs no answer
+    is_first_version = heard.is_known and not heard.incoming.edited
+    if not (heard.stands or is_first_version):
+        # A mistake in a text that was edited since needs no answer.
         new = tuple(one for one in new if not isinstance(one.command, syntax.Mistake))
-    if text is None:
+    if text is None or not new:
         return NOTHING
     speaker = _make_speaker(heard, text, repository, situation)
     is_overdue = speaker.late is not None and not speaker.was_answered
