@@ -92,16 +92,22 @@ _ADVICE = {
 
 
 def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
-    """The unticked entries of a plan that have no work. An entry whose item was not found may have some."""
+    """The unticked entries of a plan that have no work. An entry whose item was not found may have some.
+
+    A line such as ``- [ ] #3`` asks for no new issue, also if that item is no part of the plan, as after an unlink.
+    """
+    known = ENTRIES.of(audience.state).get(item)
+    if known is None:
+        return []
+    listing = read_listing(item, audience.work, as_master=True)  # A split tracks its plan.
     starts = {
         entry.start
-        for entry in read_listing(
-            item, audience.work, as_master=True
-        ).entries  # A split tracks its plan.
+        for entry in listing.entries
         if entry.ticked is False and not entry.unresolved
         if not any(named in audience.work.state.items for named in entry.items)
     }
-    source = audience.words(ENTRIES.of(audience.state)[item].text) if starts else None
+    starts -= {entry.start for entry in known.entries if entry.items and not entry.in_passing}
+    source = audience.words(known.text) if starts else None
     entries = outline(read(source), grammar(), WORDS_LIMIT) if source else ()
     return [one for one in entries if one.start in starts]
 

@@ -93,6 +93,16 @@ def test_a_proposal_is_the_same_if_github_fails_to_tell_the_right_of_the_plans_a
     assert "approve-text" not in proposal
 
 
+def test_a_line_that_stands_for_an_unlinked_item_gets_no_issue() -> None:
+    world = World()
+    world.rewrite("anna", HERE, "- [ ] DevTools#162\n- [ ] Load tests\n")
+    assert "Link removed" in world.tell("/ecos unlink DevTools#162")
+
+    proposal = world.tell("/ecos split")
+
+    assert re.findall(r"- \[.\] N\d (.*)", proposal) == ["`Load tests`"]
+
+
 def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue() -> None:
     world = proposed(rules=policy(agent_rules={"label": "agent-ready"}))
     text = world.said(HERE)[-1]
