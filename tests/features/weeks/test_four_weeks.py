@@ -156,7 +156,7 @@ def compare_with_twin(weeks, answers):
     twin = play_twin(deeds, weeks.now)
     before = weeks.world.store
     remove_leftover_labels(weeks, twin)
-    remove_leftover_relations(weeks, twin)
+    remove_leftover_relations(weeks, twin, answers)
     if weeks.world.store is not before:
         weeks.settle()
     links, twin_links = list_links(weeks.laptop), list_links(twin)
@@ -174,9 +174,8 @@ def is_refused(weeks, deed, answers):
     reply = "".join(text for _, text in answers[deed.comment])
     answered = find_answer_time(weeks, deed)
     is_hidden = deed.other.startswith(HIDDEN) and weeks.narrow.overlaps(answered, answered)
-    is_unproven = "on GitHub. To remove it" in reply and weeks.copied.overlaps(answered, answered)
     is_out_of_date = "did not run" in reply
-    return is_out_of_date or is_hidden or is_unproven or is_draft_lost(weeks, deed, answered)
+    return is_out_of_date or is_hidden or is_draft_lost(weeks, deed, answered)
 
 
 def is_draft_lost(weeks, deed, answered):
@@ -201,26 +200,44 @@ def remove_leftover_labels(weeks, twin):
             weeks.world.act(acts.RemoveLabel("nora", home, issue.at.number, "blocked"), weeks.now)
 
 
-def remove_leftover_relations(weeks, twin):
+def remove_leftover_relations(weeks, twin, answers):
     """Do as `ecos doctor` says: remove the relations that are out of date, and that ecos cannot prove to be its own.
 
-    Those are the ones from between a backup and its restore, and from the time of a second copy.
+    Those are the ones from between a backup and its restore, and from the time of a second copy. That copy cannot
+    prove the laptop's either, and its reply to an unlink says to remove them on GitHub.
     """
     store, wanted = weeks.world.store, list_links(twin)
+    advised = {
+        (deed.item, deed.other)
+        for deed in list_commands(weeks)
+        for at, reply in answers[deed.comment]
+        if "on GitHub. To remove it" in reply and weeks.copied.overlaps(at, at)
+    }
     for link, record in weeks.laptop.state.links.items():
-        if not record.native.theirs or describe_link(store, link) in wanted:
+        source, target = store.issues.get(link.source), store.issues.get(link.target)
+        if not (source and target) or describe_link(store, link) in wanted:
             continue
-        source, target = store.issues[link.source], store.issues[link.target]
         made = [
             (deed.at, find_answer_time(weeks, deed))
             for deed in list_commands(weeks)
             if deed.what in LINKS and (deed.item, deed.other) == (source.title, target.title)
         ]
-        if any(period.overlaps(*times) for period in (weeks.lost, weeks.copied) for times in made):
+        periods = weeks.lost, weeks.copied
+        is_unproven = any(period.overlaps(*times) for period in periods for times in made)
+        is_advised = (source.title, target.title) in advised and is_relation(store, link)
+        if is_advised or (record.native.theirs and is_unproven):
             remove = acts.Unblock if link.relation.value == "depends-on" else acts.RemoveSubIssue
             other = IssueRef(name_repository(store, link.target.repo), link.target.number)
             home = name_repository(store, link.source.repo)
             weeks.world.act(remove("nora", home, link.source.number, other), weeks.now)
+
+
+def is_relation(store, link):
+    """Tell whether GitHub shows ``link`` as a dependency or as a sub-issue."""
+    relations = store.relations
+    if link.relation.value == "depends-on":
+        return link.target in relations.blocked_by(link.source)
+    return link.relation.value == "part-of" and relations.parents.get(link.source) == link.target
 
 
 def describe_link(store, link):
