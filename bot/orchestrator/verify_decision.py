@@ -114,7 +114,7 @@ class Recheck:
         while targets >= FEWEST_TARGETS:
             around = changed(self.around, salt=salts_of(proposal))
             try:
-                gathered = await gather(inbound, around, self, targets)
+                gathered = await gather(cause, inbound, around, self, targets)
             except Outage:
                 raise
             except Exception as error:  # noqa: BLE001 as in DecisionWorker

@@ -75,6 +75,10 @@ class Reply(Action):
     folds: bool = False
     was_posted: bool = False
 
+    @property
+    def tells_of_failure(self) -> bool:
+        return bool(self.mistaken) or any(message.failed for message in self.messages)
+
 
 @kind("react")
 class React(Action):

@@ -132,7 +132,7 @@ class Hindrance(StrEnum):
 
 
 class EarlierAnswer(StrEnum):
-    """What the reactions of a command show."""
+    """What the reactions of a command show, or else its reply."""
 
     NONE = "none"
     RAN = "ran"
@@ -151,10 +151,12 @@ class Change:
 class ReadLate(Detail):
     """The commands at ``origin`` are read after ``age``, in whole hours, and GitHub shows ``changes`` since.
 
-    ``earlier``: the answer of an ecos whose log is lost, as before a restore.
+    ``earlier``: the answer of an ecos whose log is lost, as before a restore. ``lacks_reaction``: that ecos stopped
+    after its reply, so it may not have done what the reply announces.
     """
 
     origin: Origin
     age: Duration
     earlier: EarlierAnswer = EarlierAnswer.NONE
     changes: tuple[Change, ...] = ()
+    lacks_reaction: bool = False

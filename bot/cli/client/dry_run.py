@@ -98,7 +98,7 @@ class DryRun:
         around = GatherDependencies(
             lambda: self.state, lambda: os.urandom(SALT_BYTES), self.host, self.app
         )
-        gathered = at_once(gather(inbound, around, self))
+        gathered = at_once(gather(cause, inbound, around, self))
         self.app = gathered.app
         self.new |= {text.id: text.content for text in gathered.texts}
         observed = gathered.observed(self.now)

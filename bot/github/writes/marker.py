@@ -11,6 +11,8 @@ from hashlib import sha256
 from bot.record.action import ActionId
 
 _MARKER = re.compile(r"<!-- ecos:(?:reply [0-9a-f]+|(?:links|run) v1 [0-9a-f]+) -->")
+FAILURE_MARK = "<!-- ecos:failed -->"
+"""Follows the marker of a reply to a command that did not run, since ecos may stop before it has given 😕."""
 
 
 def digest(text: str) -> str:

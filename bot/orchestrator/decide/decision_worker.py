@@ -207,7 +207,7 @@ class DecisionWorker:
         if source and source.repository and context.state.is_out_of_reach(source.repository.id):
             return OUT_OF_REACH_PAUSE
         try:
-            gathered = await gather(work.inbound, self._around, work, work.targets)
+            gathered = await gather(cause, work.inbound, self._around, work, work.targets)
         except Outage as outage:
             return await self._postponed(work, str(outage))
         except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on

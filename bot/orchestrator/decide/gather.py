@@ -82,7 +82,11 @@ class GatherDependencies:
 
 
 async def gather(
-    inbound: Inbound, around: GatherDependencies, asking: Asking, targets: int = TARGET_LIMIT
+    cause: str,
+    inbound: Inbound,
+    around: GatherDependencies,
+    asking: Asking,
+    targets: int = TARGET_LIMIT,
 ) -> Gathered:
     """Ask for what a decision on ``inbound`` needs, and for at most ``targets`` of the items that it names.
 
@@ -110,16 +114,9 @@ async def gather(
     examined = any(_examined(heard.reading) for heard in heard_texts)
     if examined and (lacks := await _lacks(asking, own)) is not None:
         found.append(lacks if around.webhooks else Lacks(lacks.permissions))
+    commands, awaited, began = tuple(questions.commands), tuple(questions.awaited()), around.began()
     asked = Asked(
-        inbound,
-        tuple(questions.commands),
-        state,
-        own,
-        around.salt,
-        app,
-        tuple(questions.awaited()),
-        questions.wanted,
-        around.began(),
+        cause, inbound, commands, state, own, around.salt, app, awaited, questions.wanted, began
     )
     found += await late_lookups.look_up(heard_texts, questions.permissions, asked, asking)
     for need in NEEDS.rows:

@@ -16,6 +16,7 @@ from bot.github.objects import GHOST, Account, Pull, actor, instant, parse
 from bot.github.port import Call, Outcome
 from bot.github.reconcile import date_of
 from bot.github.thumbs import Reaction, reactions_call
+from bot.github.writes.marker import FAILURE_MARK, marker_of, reply_marker
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Subject, item_named
 from bot.orchestrator.inputs.incoming_text import place_of
@@ -42,6 +43,8 @@ from bot.vocabulary import (
 
 T = TypeVar("T")
 _EVENTS = {"reopened": Hindrance.REOPENED, "renamed": Hindrance.EDITED}
+_PLACE_OF_REPLY = 1
+"""Among the actions for a command, its reply follows 👀."""
 
 
 async def look_up(
@@ -80,10 +83,14 @@ async def _look_up_text(
     if age < LATE and not is_before_start:
         return None
     earlier = await thread.read_earlier_answer(reactions)
+    lacks_reaction = False
+    if earlier is EarlierAnswer.NONE:
+        earlier = await thread.read_earlier_reply()
+        lacks_reaction = earlier is not EarlierAnswer.NONE
     if age < LATE and earlier is EarlierAnswer.NONE:
         return None
     found = await _find_changes(heard, thread) if has_rights else ()
-    return ReadLate(incoming.origin, Duration(age - age % HOUR), earlier, found)
+    return ReadLate(incoming.origin, Duration(age - age % HOUR), earlier, found, lacks_reaction)
 
 
 async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
@@ -147,15 +154,25 @@ class _Item:
                 return EarlierAnswer.FAILED if has_failed else EarlierAnswer.RAN
         return EarlierAnswer.NONE
 
+    async def read_earlier_reply(self) -> EarlierAnswer:
+        """Look for the reply that ecos has posted itself for this cause."""
+        marker = reply_marker(action.action_id(self.asked.cause, _PLACE_OF_REPLY))
+        for comment in await self._list_later_comments():
+            body = comment.body or ""
+            if (
+                comment.user
+                and comment.user.id == self.asked.app.user
+                and marker_of(body) == marker
+            ):
+                return EarlierAnswer.FAILED if marker + FAILURE_MARK in body else EarlierAnswer.RAN
+        return EarlierAnswer.NONE
+
     async def is_revoked(self, subject: Subject, origin: Origin) -> bool:
         """Whether a later comment in this thread, of somebody who may write, revokes the command at ``origin``."""
         if subject.revoked_by is None:
             return False
-        call = listing.changed_since(changes.thread_call(self.installation, self.ref), self.since)
-        read = partial(changes.entries, shape=ChangedComment, what="comments")
         grammar = name_lookup.grammar_of(self.asked.state, self.asked.app, self.home)
-        for listed in await self._list(call, read):
-            comment = listed.read
+        for comment in await self._list_later_comments():
             if (instant(comment.created_at), comment.id) <= (self.since, origin.comment):
                 continue
             placed = reading_of(comment.body or "", grammar, plan=False).placed
@@ -185,6 +202,11 @@ class _Item:
         if Hindrance.PUSHED in wanted and item.pull_request and await self._has_new_head():
             happened.add(Hindrance.PUSHED)
         return [Change(self.id, what) for what in Hindrance if what in happened & wanted]
+
+    async def _list_later_comments(self) -> list[ChangedComment]:
+        call = listing.changed_since(changes.thread_call(self.installation, self.ref), self.since)
+        read = partial(changes.entries, shape=ChangedComment, what="comments")
+        return [listed.read for listed in await self._list(call, read)]
 
     async def _read_events(self) -> set[Hindrance]:
         read = partial(changes.entries, shape=IssueEvent, what="issue events")

@@ -46,12 +46,13 @@ class Speaker:
 
     @property
     def was_answered(self) -> bool:
-        """Whether ecos has answered the command already: another installation, or this one before a restore."""
-        return self.late is not None and self.late.earlier is not EarlierAnswer.NONE
+        """Whether ecos has finished its answer already: another installation, or this one before a restore."""
+        late = self.late
+        return not (late is None or late.earlier is EarlierAnswer.NONE or late.lacks_reaction)
 
     @property
     def has_run(self) -> bool:
-        """Whether that earlier answer said that the command ran."""
+        """Whether an earlier answer, finished or not, said that the command ran."""
         return self.late is not None and self.late.earlier is EarlierAnswer.RAN
 
     def is_before(self, later: Instant) -> bool:

@@ -42,6 +42,7 @@ class Asked:
     those that an answer makes necessary. ``began``: when this leader started; a restored log may lack what came before.
     """
 
+    cause: str
     inbound: Inbound
     commands: tuple[tuple[Command, IssueId | None], ...]
     state: State

@@ -100,7 +100,8 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     if speaker.was_answered:
         return Decision(tuple(facts), _recall_reply(origin, answers, wrong))
     old = correction.unreact(origin, now, situation.known) if heard.incoming.edited else ()
-    face = (*old, *correction.react(origin, Reaction.CONFUSED if now else Reaction.ROCKET))
+    has_failed = bool(now) and not speaker.has_run  # A reply from before a restore still holds.
+    face = (*old, *correction.react(origin, Reaction.CONFUSED if has_failed else Reaction.ROCKET))
     if muted:  # a reaction notifies nobody
         facts.append(ReplyWithheld(origin.item, muted=True))
         return Decision(tuple(facts), face)

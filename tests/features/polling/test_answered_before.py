@@ -16,6 +16,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR
 from tests.features.polling.test_restore import CHORE, PLAN, WAZAA, Laptop
 from tests.features.standing_back.harness import Installation
+from tests.features.weeks.people import list_faces
 
 long = pytest.mark.long
 
@@ -96,6 +97,43 @@ def test_a_proposal_is_an_answer_though_the_desktop_stopped_before_its_reactions
 
     assert list_comments(laptop.catch_up().catch_up()) == said
     assert not OPEN.of(laptop.state)
+
+
+def tell_without_reactions(laptop, text):
+    """Have ``text`` answered by a reply alone, as if the lid closed right after it. Return its id."""
+    comment = laptop.say("anna", PLAN, text)
+    laptop.catch_up()
+    store = laptop.world.store
+    for reaction in store.reactions_on(comment):
+        store = store.without_reaction(reaction)
+    laptop.world.store = store
+    assert not list_faces(store, comment)
+    return comment
+
+
+@pytest.mark.parametrize("way", ["token", pytest.param("app", marks=long)])
+def test_an_approval_with_only_its_reply_gets_a_rocket_after_a_restore(way):
+    laptop = Laptop(way)
+    laptop.tell("/ecos split")
+    approval = tell_without_reactions(laptop, "/ecos approve")
+    before = laptop.count_issues(), laptop.said(PLAN)
+
+    laptop.lose("restore")
+
+    assert list_faces(laptop.world.store, approval) == ["rocket"]
+    assert (laptop.count_issues(), laptop.said(PLAN)) == before
+
+
+def test_a_command_whose_reply_refused_it_does_not_run_after_a_restore():
+    laptop = Laptop("token")
+    command = tell_without_reactions(laptop, "/ecos uses #32")
+    laptop.open("anna", "WAZAA", "Now it exists", "")
+    before = laptop.catch_up().links(), laptop.said(PLAN)
+
+    laptop.lose("restore")
+
+    assert list_faces(laptop.world.store, command) == ["confused"]
+    assert (laptop.links(), laptop.said(PLAN)) == before
 
 
 @pytest.mark.parametrize(
