@@ -46,7 +46,7 @@ def _advice(environment: Mapping[str, str]) -> str:
     if ledger_to_read(folder).exists():
         with suppress(Misconfigured):
             if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not settings_in(folder).exists():
-                return "a scan only reads. Edit the issue on GitHub and scan again, or set up a bot with `ecos init`"
+                return "a scan only reads. Start the bot with `ecos up`, and then run this again"
         return "start it with `ecos serve`"
     return (
         f"start it with `ecos serve`, or set one up with `ecos init`. Without a bot, {FIRST_STEPS}"

@@ -78,8 +78,11 @@ def show_reply(reply: Reply) -> None:
         show_draft(f"{reply.get('text', '')}\n\n{reply['message']}")
 
 
-def docs(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
-    """``words`` begin with ``docs`` or ``split``. The bot's first answer is printed at once."""
+def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str = "") -> Reply:
+    """``words`` begin with ``docs`` or ``split``. The bot's first answer is printed at once.
+
+    ``if_empty``: the message if there is nothing to propose, and that is no failure.
+    """
     address(environment)  # raises if no bot runs, before anything is said
     lacking = words[0] == "docs" and _lacks_issue(environment, words)
     if lacking and (master := first_master(environment)):
@@ -94,6 +97,8 @@ def docs(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
     if (report := _awaited(environment, draft, needs_worker=True)) is None:
         idle = "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`."
         return {**reply, "message": idle, "waiting": True}
+    if if_empty and isinstance(report[0], CrewReported) and report[0].fault is CrewFault.EMPTY:
+        return {**reply, "ok": True, "message": if_empty}
     replied = (act for act in report[1].actions if isinstance(act, action.Reply))
     if not (messages := tuple(message for act in replied for message in act.messages)):
         why = f"`ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."

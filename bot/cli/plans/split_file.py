@@ -46,7 +46,8 @@ def split_file(
         confirm("Go on?", "written")
     item = as_operator(environment, WRITE, FileConfirmed(file, preview))
     show(f"{item} is the file's master issue.", err=True)
-    return {**docs(environment, ("split", item, *words[1:])), "item": item}
+    if_empty = "The issue is updated. The file has no new work." if preview.issue else ""
+    return {**docs(environment, ("split", item, *words[1:]), if_empty=if_empty), "item": item}
 
 
 def _describe(file: FileNamed, preview: Preview) -> Iterator[str]:

@@ -10,6 +10,7 @@ from bot.lab.sandbox import acts
 from bot.system import terminal
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
+from tests.cli.scan.conftest import complaint
 from tests.cli.scan.hub import LIB, WEB, at, refusal
 
 long = pytest.mark.long
@@ -99,3 +100,8 @@ def test_a_list_that_is_cut_says_so_and_hides_no_other_repository(run, hub, coun
     assert "too many files to list all plans of octo/lib." in screen
     assert "ecos split octo/web:ROADMAP.md" in screen
     assert f"and {min(count, listing.MOST_FILES) - 11} more" in screen
+
+
+def test_a_split_after_a_scan_says_to_start_the_bot(run, hub):
+    run.scan("octo/lib")
+    assert "`ecos up`" in complaint(run("split", "octo/lib:plan.md", "--yes"), 1)

@@ -1,6 +1,6 @@
 """Plans in files: `ecos split REPO:PATH` makes a master issue from a file, or updates it. The file is never written.
 
 ``plan_text.py`` turns the file into the issue's text, with the help of ``defusing.py`` and ``shortening.py``.
-``source_mark.py`` says by what the issue is found again, and ``merging.py`` what an update keeps. ``service/`` reads
-the file and puts the request into the log, and ``rules.py`` decides it.
+``bot.text.plan.source_mark`` says by what the issue is found again, and ``merging.py`` what an update keeps.
+``service/`` reads the file and puts the request into the log, and ``rules.py`` decides it.
 """

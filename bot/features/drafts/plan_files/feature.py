@@ -6,6 +6,7 @@ from bot.orchestrator.feature import Feature
 PLAN_FILES = Feature(
     sentences=(rules.SENTENCE,),
     writes=(rules.WRITE,),
+    receipts=(rules.RECEIPT,),
     rules=(rules.decide_issue,),
     needs=(rules.NEEDS,),
 )

@@ -6,12 +6,6 @@ from urllib.parse import quote
 
 from bot.features.drafts.plan_files.arguments import PlanText
 from bot.features.drafts.plan_files.merging import describe_lines, merge
-from bot.features.drafts.plan_files.source_mark import (
-    SourceMark,
-    read_mark,
-    split_at_mark,
-    write_mark,
-)
 from bot.frozen import dataclass
 from bot.github.writes.marker import digest
 from bot.record.observed import STAND_IN
@@ -20,6 +14,12 @@ from bot.state.model import State
 from bot.state.repo_settings import settings_for
 from bot.state.visibility import may_know
 from bot.text.escape import quoted
+from bot.text.plan.source_mark import (
+    SourceMark,
+    read_mark,
+    split_at_mark,
+    write_mark,
+)
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, RepoId, TextId
 

@@ -9,8 +9,8 @@ from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 
 from bot.features.drafts.lines.diff import LineEdit, split_names
-from bot.features.drafts.plan_files.source_mark import LINE_DIGITS, WrittenLine
 from bot.github.writes.marker import digest
+from bot.text.plan.source_mark import LINE_DIGITS, WrittenLine
 
 SIMILAR = 0.5
 """A new line with this share of the words of a line that is gone is that line, reworded."""

@@ -5,7 +5,6 @@ from dataclasses import replace
 from typing import Any
 
 from bot.features.drafts.lines.rules import rewrite
-from bot.features.drafts.plan_files.source_mark import read_mark
 from bot.github import listing
 from bot.github.objects import MarkedIssue, actor, parse
 from bot.github.writes.classify import Success, ask_all, failure
@@ -23,9 +22,14 @@ from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.message import MistakeKind, MistakeNoted
+from bot.record.payload import Done
+from bot.state.feature_tables.plans import TRACKED
+from bot.state.fold.receipts import Receipt
 from bot.state.keys import item_key
 from bot.state.model import State
-from bot.vocabulary import IssueId, TextId
+from bot.state.pending import Pending
+from bot.text.plan.source_mark import read_mark
+from bot.vocabulary import Index, Instant, IssueId, TextId
 
 
 @kind("plan-file-read")
@@ -96,6 +100,14 @@ async def _open_issue(task: Task) -> Result:
     return Performed(found.status, already=True, details=Details(IssueFiled(min(found.body))))
 
 
+def _track_issue(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+    """Make the new issue a master issue at once, so that it does not look like work for agents."""
+    assert isinstance(pending.action, FilePlan)
+    if (filed := done.details.get(IssueFiled)) is not None:
+        TRACKED.put(branch, IssueId(pending.action.item.repo, filed.number), True, index)
+
+
+RECEIPT = Receipt(FilePlan, _track_issue)
 NEEDS = Needs(_list_keys)
 SENTENCE = LogDescription(
     PlanFileRead,

@@ -79,6 +79,9 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
     mistakes = [*found.mistakes, *(Mistake(key, "forbidden") for key in forbidden)]
     foreign = (new for new in found.dependencies if new.link.source.repo not in found.writable)
     mistakes += (Mistake(new.key, "forbidden-dependency") for new in foreign)
+    for part in found.parts:
+        barred = (item for item in part.holds_up if item.repo not in found.writable)
+        mistakes += (Mistake(part.key, "forbidden-waiting", item) for item in barred)
     if not (found.parts or found.dependencies or mistakes):
         mistakes.append(Mistake("", "nothing"))
     if by.by != OPERATOR and any(one.voids(by.by, approved.at) for one in draft.edits):
@@ -109,11 +112,13 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
             parts, mistakes = _parts(draft.body, draft.item, asked.state, words)
             where = asked.state.repositories[draft.item.repo].snapshot
             audience = Audience(asked.state, words.get, "", where)
-            dependencies, wrong_rows = check_ticked(words[draft.body], draft.item, audience)
+            ticked = check_ticked(words[draft.body], parts, draft.item, audience)
+            parts, dependencies = ticked.parts, ticked.dependencies
             repos = {part.repo for part in parts} | {new.link.source.repo for new in dependencies}
+            repos |= {item.repo for part in parts for item in part.holds_up}
             by, writable = await _writable(sorted(repos), asked, asking)
             mistakes += await _check_issues_are_on(parts, asked, asking)
-            named = (*mistakes, *wrong_rows)[:NAMED]
+            named = (*mistakes, *ticked.mistakes)[:NAMED]
             found.append(SplitRead(name, draft.body, parts, named, by, writable, dependencies))
     return tuple(found), ()
 

@@ -16,7 +16,7 @@ from bot.vocabulary import Language
 _BOX = re.compile(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
 _ROW = re.compile(r"(N[1-9][0-9]?):?\s+(.+)")
 _DEPENDENCY = re.compile(r"(D[1-9][0-9]?):?\s+(.+)")
-_ITEM = re.compile(r"(?<![\w./-])[\w./-]*#[0-9]+")
+_ITEM = re.compile(r"(?<![\w./-])(?:[\w./-]*#[0-9]+|N[1-9][0-9]?(?![\w./#-]*[\w#]))")
 _ENDS = 2
 _CODE = re.compile(r"(`+)(.+)\1")
 _HEADING = re.compile(r"#{1,6}\s+(.*)")
@@ -44,7 +44,7 @@ class Written:
 
 @dataclass(frozen=True, slots=True)
 class WrittenDependency:
-    """A box for a dependency between existing issues. ``items``: all that it names; first the one that waits."""
+    """A box for a dependency of an existing issue. ``items``: all items and keys that it names; first what waits."""
 
     key: str
     items: tuple[str, ...]
@@ -53,6 +53,11 @@ class WrittenDependency:
     @property
     def is_whole(self) -> bool:
         return len(self.items) == _ENDS
+
+    @property
+    def waits_for_new(self) -> bool:
+        """Whether its blocker is the key of a proposed issue."""
+        return self.is_whole and "#" not in self.items[1]
 
 
 @dataclass(frozen=True, slots=True)

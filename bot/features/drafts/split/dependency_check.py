@@ -1,7 +1,7 @@
 """Says which dependencies among a plan's issues are missing, and which of those may be linked. Pure."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 
 from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
@@ -9,8 +9,8 @@ from bot.features.drafts.split.verify import item_named
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.record.text import Span
-from bot.state.visibility import may_link
-from bot.vocabulary import IssueId, Relation
+from bot.state.visibility import may_know, may_link
+from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.graph import reached
 from bot.work.plan import contained
 from bot.work.status import Work, is_workable
@@ -71,6 +71,20 @@ class DependencyCheck:
             return Obstacle.TOO_MANY
         self.accepted.append(link)
         self._blockers[link.source].append(link.target)
+        return None
+
+    def accept_new(
+        self, waiting: IssueId | None, repo: RepoId, blockers: Iterable[IssueId]
+    ) -> Obstacle | None:
+        """Let ``waiting`` wait for a new issue in ``repo``, or say why not. That one waits for ``blockers``."""
+        if waiting is None or waiting not in self._items or not is_workable(waiting, self._state):
+            return Obstacle.NOT_OF_PLAN
+        if not may_know(self._state, repo, waiting.repo):
+            return Obstacle.NOT_OF_PLAN
+        links = [Link(waiting, Relation.DEPENDS_ON, blocker) for blocker in blockers]
+        if any(map(self._closes_cycle, links)):
+            return Obstacle.CYCLE
+        self._blockers[waiting] += (link.target for link in links)
         return None
 
     def _is_needless(self, link: Link) -> bool:

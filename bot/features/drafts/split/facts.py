@@ -1,6 +1,6 @@
 """The last approved split of each plan, and the facts that change it."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
@@ -11,7 +11,7 @@ from bot.state.feature_tables.plans import ENTRIES, SERVED, Served, ServedLine
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
-from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId, TextId
+from bot.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,7 +19,7 @@ class Part:
     """An approved issue; its words are in the proposal, under ``key``. ``item``: what it became on GitHub.
 
     It depends on the parts ``after`` and on ``waits_for``, and no longer on the ``unticked`` ones. ``lines``: the
-    starts of the plan's entries that it is for.
+    starts of the plan's entries that it is for. ``holds_up``: the existing issues that depend on it.
     """
 
     key: str
@@ -31,6 +31,7 @@ class Part:
     item: IssueId | None = None
     linked: bool = False
     closed: bool = False
+    holds_up: tuple[IssueId, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,6 +61,13 @@ class Split:
     def part(self, key: str) -> Part:
         return next(one for one in self.parts if one.key == key)
 
+    def list_new_links(self) -> Iterator[Link]:
+        """List the dependencies that it gives to the issues that the plan had already."""
+        yield from (dependency.link for dependency in self.dependencies)
+        for part in self.parts:
+            if part.item is not None:
+                yield from (Link(item, Relation.DEPENDS_ON, part.item) for item in part.holds_up)
+
 
 def without_local_login(by: Provenance) -> Provenance:
     """Call the person at the terminal "operator", since issues name who approved them."""
@@ -71,7 +79,11 @@ def _moved(split: Split, item: IssueId, to: IssueId) -> Split:
         source, target = (to if end == item else end for end in (link.source, link.target))
         return Link(source, link.relation, target)
 
-    parts = tuple(replace(one, item=to) if one.item == item else one for one in split.parts)
+    def move_part(part: Part) -> Part:
+        holds_up = tuple(to if waiting == item else waiting for waiting in part.holds_up)
+        return replace(part, item=to if part.item == item else part.item, holds_up=holds_up)
+
+    parts = tuple(map(move_part, split.parts))
     dependencies = tuple(replace(new, link=move_link(new.link)) for new in split.dependencies)
     moved = replace(split, parts=parts, dependencies=dependencies)
     return split if moved == split else moved

@@ -100,8 +100,8 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, SplitAdvanced) and (split := SPLITS.of(state).get(inbound.item)):
         items = (item for one in split.parts for item in (one.item, *one.waits_for))
         yield from map(item_key, filter(None, items))
-        for dependency in split.dependencies:
-            yield from map(item_key, (dependency.link.source, dependency.link.target))
+        for link in split.list_new_links():
+            yield from map(item_key, (link.source, link.target))
 
 
 class SplitWatcher(FeatureWorker):

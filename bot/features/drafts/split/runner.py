@@ -10,6 +10,7 @@ from bot.features.drafts.split import writer
 from bot.features.drafts.split.dependencies.section import add_dependencies, describe_refused
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.lookups import Lookups
+from bot.features.drafts.split.outdated.section import add_outdated
 from bot.features.drafts.split.wish import read_wish
 from bot.features.drafts.stamps import stamped
 from bot.features.drafts.table import Draft
@@ -64,6 +65,7 @@ class CrewRunner(DraftRunner):
         split = writer.made(made, finished, verified, self._audience(item), gaps)
         if verified is not None or made.wish is None:  # Only a model can meet a wish.
             split = add_dependencies(split, verified, draft, self._audience(item))
+            split = add_outdated(split, item, self._audience(item))
         more = {*lookups.shown, *split.cites} - {one.item for one in draft.stands}
         flaws = (f"{one.key} {one.flaw}" for one in (verified.problems if verified else ()))
         stands = (*draft.stands, *stamped(more, item, context.state))

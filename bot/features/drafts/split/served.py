@@ -91,7 +91,8 @@ def _boxes(source: str) -> Sequence[Entry]:
 
 
 def _likeness(one: Entry, other: Entry) -> float:
-    before, after = (line.words.casefold().split() for line in (one, other))
+    """The dots between the cells of a row are no words: they would make any two rows alike."""
+    before, after = (line.words.casefold().replace(" · ", " ").split() for line in (one, other))
     return SequenceMatcher(None, before, after).quick_ratio()
 
 

@@ -11,12 +11,14 @@ from bot.api.rpc.server import has_right
 from bot.cli.main import main
 from bot.errors import UserMistake
 from bot.features.drafts.plan_files.operations import PREVIEW, WRITE
+from bot.features.drafts.plan_files.service import writing
 from bot.features.drafts.plan_files.service.writing import split_file
 from bot.lab.demo.run import demo_run
 from bot.lab.runs.lab import OWNER, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
+from bot.state.repo_settings import masters
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.cli.living import lived_in, sandbox, settled
 
@@ -213,3 +215,29 @@ async def test_after_a_restore_a_changed_file_updates_the_issue_that_the_backup_
 
     (master,) = (issue for issue in life.world.store.issues.values() if issue.title == "Gift cards")
     assert "Print a voucher" in master.body
+
+
+@long
+async def test_a_files_issue_is_a_plan_from_the_start_and_no_new_work_is_no_failure(
+    tmp_path, capfd, monkeypatch
+):
+    open_issue, ordinary_issues = writing._open_issue, []
+
+    async def open_and_look(calls, by, file):
+        await open_issue(calls, by, file)
+        ordinary_issues.append({*calls.replica.state.items} - masters(calls.replica.state))
+
+    monkeypatch.setattr(writing, "_open_issue", open_and_look)
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.WriteFile, "plan.md", PLAN)
+        await it.split("api:plan.md", "--yes")
+        assert ordinary_issues == [set()]  # An ordinary one would ask for an approval for agents.
+        await it.act(acts.Comment, 1, "/ecos approve")
+
+        await it.act(acts.WriteFile, "plan.md", PLAN.replace("Asked for", "Wanted"))
+        code, said = await it.split("api:plan.md", "--yes")
+        assert (code, "no new work" in said) == (0, True), said
+
+        await it.act(acts.WriteFile, "plan.md", PLAN.replace("[ ] Show", "[X] Show"))
+        code, said = await it.split("api:plan.md", "--yes")
+        assert (code, "#3" in said, "is done" in said) == (0, True, True), said

@@ -8,10 +8,10 @@ from bot.features.drafts.plan_files.arguments import FileNamed
 from bot.features.drafts.plan_files.defusing import defuse
 from bot.features.drafts.plan_files.merging import describe_lines, merge
 from bot.features.drafts.plan_files.plan_text import build_plan_text
-from bot.features.drafts.plan_files.source_mark import SourceMark, read_mark, write_mark
 from bot.text.escape import fenced
 from bot.text.markdown.reader import read
 from bot.text.outline import read_outline
+from bot.text.plan.source_mark import SourceMark, read_mark, write_mark
 from bot.text.relations import grammar
 
 PLAN = "# Cards\n\n- [ ] Store the cards\n- [x] Choose a format\n- [ ] Show the balance"

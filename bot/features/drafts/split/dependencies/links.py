@@ -14,8 +14,7 @@ def settle_dependencies(
 ) -> Iterator[LinkDeclared | LinkDeclined]:
     """Yield the facts that link the dependencies of ``split``, or unlink them if it is undone."""
     state = situation.known
-    for dependency in split.dependencies:
-        link = dependency.link
+    for link in split.list_new_links():
         if split.undone:
             if _is_only_from(split, link, state):
                 yield LinkDeclined(link, split.undone, native_stays=True)

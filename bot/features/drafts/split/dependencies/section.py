@@ -1,15 +1,16 @@
 """Adds the missing dependencies to the text of a proposal: those of the plan's own order, and a model's."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 
 from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
+from bot.features.drafts.split.dependencies.new_issues import accept_waiting
 from bot.features.drafts.split.dependency_check import DependencyCheck, advise_on_dependencies
 from bot.features.drafts.split.left_out import show_words
 from bot.features.drafts.split.texts import TEXTS
-from bot.features.drafts.split.verify import Verified
+from bot.features.drafts.split.verify import Verified, item_named
 from bot.features.drafts.split.writer import AROUND, Made
 from bot.features.drafts.table import OPEN, Draft
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
@@ -23,6 +24,16 @@ _HEADING = "\n\n### "
 """The section comes before the first one."""
 
 
+@dataclass(frozen=True, slots=True)
+class _Row:
+    """``waiting`` names an existing issue; ``blocker`` another, or the key of a proposed one."""
+
+    waiting: str
+    blocker: str
+    details: str
+    cites: tuple[IssueId, ...]
+
+
 def add_dependencies(
     made: Made, verified: Verified | None, draft: Draft, audience: Audience
 ) -> Made:
@@ -32,15 +43,16 @@ def add_dependencies(
     reasons = _accept_missing(
         check, verified.dependencies if verified and is_models else (), audience
     )
-    unticked = _find_unticked(draft, check, audience)
-    before, heading, after = (made.text or _write_head(made, audience)).partition(_HEADING)
-    for count in range(len(check.accepted), 0, -1):
-        links = check.accepted[:count]
-        rows = "\n".join(_write_rows(links, reasons, unticked, audience))
-        note = say.how_to_link(is_full=count < len(check.accepted) or count == MOST_DEPENDENCIES)
-        text = f"{before}{_HEADING}{say.dependencies()}\n\n{rows}\n\n{note}{heading}{after}"
+    rows = [*_list_rows_for_new(made.text or "", draft.item, check, audience)]
+    rows += (_describe_link(link, reasons[link], audience) for link in check.accepted)
+    unticked = _find_unticked(draft, audience)
+    before, heading, after = (made.text or write_head(made, audience)).partition(_HEADING)
+    for count in range(min(len(rows), MOST_DEPENDENCIES), 0, -1):
+        boxes = "\n".join(_write_rows(rows[:count], unticked, audience))
+        note = say.how_to_link(is_full=count < len(rows) or count == MOST_DEPENDENCIES)
+        text = f"{before}{_HEADING}{say.dependencies()}\n\n{boxes}\n\n{note}{heading}{after}"
         if misfit(text, AROUND) is None:
-            ends = (end for link in links for end in (link.source, link.target))
+            ends = (item for row in rows[:count] for item in row.cites)
             return replace(made, text=text, cites=tuple(sorted({*made.cites, *ends})))
     return made
 
@@ -72,15 +84,41 @@ def _accept_missing(
     return reasons
 
 
-def _find_unticked(draft: Draft, check: DependencyCheck, audience: Audience) -> set[Link]:
-    """Find what people unticked in the proposal that ``draft`` revises."""
+def _list_rows_for_new(
+    proposal: str, plan: IssueId, check: DependencyCheck, audience: Audience
+) -> Iterator[_Row]:
+    say = TEXTS[audience.language]
+    for item, issue in accept_waiting(proposal, plan, check, audience):
+        details = say.in_order(earlier=show_words(issue.title), later=_show_title(item, audience))
+        yield _Row(str(audience.short(item)), issue.key, details, (item,))
+
+
+def _describe_link(link: Link, reason: str, audience: Audience) -> _Row:
+    ends = link.source, link.target
+    waiting, blocker = (str(audience.short(end)) for end in ends)
+    later, earlier = (_show_title(end, audience) for end in ends)
+    in_order = TEXTS[audience.language].in_order(earlier=earlier, later=later)
+    return _Row(waiting, blocker, f"{in_order} {reason}", ends)
+
+
+def _show_title(item: IssueId, audience: Audience) -> Markdown:
+    return show_words(audience.title_words(item) or "…")
+
+
+def _find_unticked(draft: Draft, audience: Audience) -> set[tuple[str, ...]]:
+    """Find the names in the rows that people unticked in the proposal that ``draft`` revises."""
     earlier = OPEN.of(audience.state).get(draft.revises) if draft.revises else None
     text = audience.words(earlier.body) if earlier and earlier.body else None
-    rows = (row for row in comment.read_dependencies(text or "") if row.is_whole and not row.ticked)
-    return {*filter(None, (check.find_link(*row.items) for row in rows))}
+
+    def write_name(words: str) -> str:
+        item = item_named(words, audience)
+        return str(audience.short(item)) if item else words
+
+    rows = (row for row in comment.read_dependencies(text or "") if not row.ticked)
+    return {tuple(map(write_name, row.items)) for row in rows}
 
 
-def _write_head(made: Made, audience: Audience) -> str:
+def write_head(made: Made, audience: Audience) -> str:
     """Write the start of a proposal that has no new issues."""
     say = TEXTS[audience.language]
     why = DRAFT_TEXTS[audience.language].why_failed(fault=made.fault.value) if made.fault else ""
@@ -89,17 +127,13 @@ def _write_head(made: Made, audience: Audience) -> str:
 
 
 def _write_rows(
-    links: Sequence[Link], reasons: Mapping[Link, str], unticked: set[Link], audience: Audience
+    rows: Sequence[_Row], unticked: set[tuple[str, ...]], audience: Audience
 ) -> Iterator[str]:
-    """Write a box for each link. Titles and reason are on a line of their own, which the approval does not read."""
+    """Write a box for each row. Titles and reason are on a line of their own, which the approval does not read."""
     say = TEXTS[audience.language]
-    for number, link in enumerate(links, start=1):
-        waiting, blocker = (str(audience.short(end)) for end in (link.source, link.target))
-        tick = " " if link in unticked else "x"
-        yield f"- [{tick}] D{number} {say.dependency(waiting=waiting, blocker=blocker)}"
-        later, earlier = (
-            show_words(audience.title_words(end) or "…") for end in (link.source, link.target)
-        )
-        details = f"  - {say.in_order(earlier=earlier, later=later)} {reasons[link]}"
+    for number, row in enumerate(rows, start=1):
+        tick = " " if (row.waiting, row.blocker) in unticked else "x"
+        yield f"- [{tick}] D{number} {say.dependency(waiting=row.waiting, blocker=row.blocker)}"
+        details = f"  - {row.details}"
         if flaw_of(details) is None:  # It would make each edit of the proposal invalid.
             yield details

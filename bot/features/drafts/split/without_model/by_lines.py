@@ -10,7 +10,7 @@ from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, ProposedIssue
 from bot.features.drafts.split.left_out import show_words
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import MOST_NEEDS, destinations, item_named, repository_named
-from bot.features.drafts.split.without_model.line_order import LineOrder
+from bot.features.drafts.split.without_model.line_order import Group, LineOrder
 from bot.features.drafts.split.without_model.titles import title_of, write_inert
 from bot.github.own.seal import seal_in
 from bot.orchestrator.say.audience import Audience
@@ -108,6 +108,22 @@ class LineSplitter:
 
     def _is_postponed(self, group: Sequence[int]) -> bool:
         return any(is_postponed(place) for place in map(self._place_at.get, group) if place)
+
+    def list_waiting_items(self, groups: Sequence[Group]) -> list[tuple[IssueId, Group]]:
+        """List the open issues whose unfinished lines state that they wait for one of ``groups``, each with that."""
+        items = self._find_open_items()
+        order = LineOrder(groups, self._order, items)
+        new_lines = {start for group in groups for start in group}
+        unfinished = (entry for entry in self._entries if not (entry.ticked or entry.finished))
+        waiting = (
+            (item, group)
+            for entry in unfinished
+            if entry.start not in new_lines
+            for item in items.get(entry.start, ())
+            for group in order.list_groups_before((entry.start,))
+            if group in groups
+        )
+        return [*dict.fromkeys(waiting)]
 
     def _group_lines(self) -> list[tuple[int, ...]]:
         """Each line is an issue. But a story with a task for its tests is one: alone, those could not pass."""

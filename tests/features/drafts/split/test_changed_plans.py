@@ -1,0 +1,93 @@
+"""A second split of a plan that has changed since its issues were filed."""
+
+import pytest
+
+from bot.features.drafts.split import comment
+from bot.lab.sandbox import acts
+from bot.state.feature_tables.approvals import SETTLING
+from bot.vocabulary import Permission
+from tests.features.drafts.split.test_split import HERE, WAZAA, proposed
+
+long = pytest.mark.long
+PLAN = """## Tâches
+
+| ID | Tâche | Dépôt | Dépend de | Statut |
+|---|---|---|---|---|
+| T1 | Générer les codes | WAZAA | - | À faire |
+| T2 | Exposer le solde | WAZAA | T1 | À faire |
+| T3 | Afficher un reçu | FLUENCE | T2 | À faire |
+"""
+MARK_OF_FILE = f"\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o -->"
+FIRST, LAST, MIDDLE = "WAZAA#32", "FLUENCE#21", "WAZAA#33"
+
+
+def split_again_for_the_middle():
+    world = proposed(PLAN)
+    world.change(("[x] N2", "[ ] N2"))
+    world.tell("/ecos approve")
+    world.tell("/ecos split")
+    return world
+
+
+def test_an_existing_issue_waits_for_a_new_one_until_the_split_is_undone():
+    world = split_again_for_the_middle()
+    assert f"- [x] D1 `{LAST}` waits for `N1`" in world.proposal().body
+    world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
+    world.wait(SETTLING)
+    assert "N1: You may not write in the repository of" in world.tell("/ecos approve", by="tom")
+
+    assert "now depends on" in world.tell("/ecos approve")
+    assert (LAST, "depends-on", MIDDLE) in world.links()
+
+    assert "is closed as not planned" in world.tell("/ecos undo split")
+    assert (LAST, "depends-on", MIDDLE) not in world.links()
+
+
+@long
+def test_a_dependency_on_a_new_issue_may_form_no_cycle_and_may_be_unticked():
+    world = split_again_for_the_middle()
+    world.change((f"needs: {FIRST}", f"needs: {LAST}"))
+    assert "D1: Its dependencies form a cycle" in world.tell("/ecos approve")
+
+    world.change(("[x] D1", "[ ] D1"))
+    assert "N1 is filed" in world.tell("/ecos approve")
+    assert (LAST, "depends-on", MIDDLE) not in world.links()
+
+
+@long
+def test_a_new_row_holds_up_the_issue_of_a_row_that_names_it():
+    world = proposed(PLAN)
+    world.tell("/ecos approve")
+    new_row = "| T10 | Limiter les essais | WAZAA | T1 | À faire |\n"
+    world.rewrite("anna", HERE, PLAN.replace("| T2 | À", "| T2, T10 | À") + new_row + MARK_OF_FILE)
+
+    proposal = world.tell("/ecos split")
+
+    assert (LAST, "N1") in [row.items for row in comment.read_dependencies(proposal)]
+    assert "no longer match" not in proposal
+
+
+def test_the_open_issues_of_finished_cancelled_and_reworded_rows_are_listed():
+    world = proposed(PLAN)
+    world.tell("/ecos approve")
+    changed = PLAN.replace("- | À faire", "- | ✅ Terminé").replace("T1 | À faire", "T1 | Annulé")
+    world.rewrite("anna", HERE, changed.replace("un reçu", "un ticket") + MARK_OF_FILE)
+
+    done, cancelled, reworded = world.tell("/ecos split").split("\n- ")[1:]
+
+    assert ("#32" in done, "is done" in done) == (True, True)
+    assert ("#33" in cancelled, "as not planned" in cancelled) == (True, True)
+    assert ("#21" in reworded, "`T3 Afficher un ticket`" in reworded) == (True, True)
+
+
+@long
+def test_a_new_row_does_not_take_the_issue_of_a_deleted_one():
+    world = proposed(PLAN)
+    world.tell("/ecos approve")
+    changed = PLAN.replace("T3 | Afficher un reçu | FLUENCE | T2", "T4 | Limiter tout | WAZAA | -")
+    world.rewrite("anna", HERE, changed + MARK_OF_FILE)
+
+    proposal = world.tell("/ecos split")
+
+    assert [issue.title for issue in comment.read(proposal).issues] == ["T4 Limiter tout"]
+    assert "#21" in proposal.partition("no longer match")[2]
