@@ -24,6 +24,7 @@ _ROW_NUMBER = re.compile(r"[#№]?[0-9]+\.?")
 _REPOSITORY_PREFIX = re.compile(
     r"(?:\[(?P<bracketed>[\w./-]+)\] ?:?|(?P<named>[\w./-]+) ?(?::| [—–]))\s+(?=\S)"
 )
+_REPOSITORY_IN_WORDS = re.compile(r"\b(?:in|dans) `?([\w-]+/[\w.-]*\w)(?![\w/#])", re.IGNORECASE)
 _REPOSITORY_TITLE = re.compile(
     r"(?:^\W*(?:[0-9.]+ )?|[:—–(-] ?|repo\w* |d[ée]p[ôo]t )([\w./-]+)\W*$", re.IGNORECASE
 )
@@ -97,6 +98,7 @@ class Details:
         place = self._places.get(task.start)
         if place and (cell := columns.find_cell(place.cells, columns.REPOSITORY)):
             homes.append(Home(self._show(cell.line), title))
+        homes += (Home(name, title) for name in _REPOSITORY_IN_WORDS.findall(title.words))
         for outer in reversed(place.above if place else ()):
             words = self._show(outer.line)
             if prefix := _REPOSITORY_PREFIX.match(words):

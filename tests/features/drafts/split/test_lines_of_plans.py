@@ -4,6 +4,7 @@ import pytest
 
 from bot.crews.proposal import TITLE_LIMIT
 from bot.features.drafts.split import comment
+from bot.state.repo_settings import masters_in_order
 from tests.features.drafts.split.test_split import HERE, proposed
 from tests.features.drafts.test_lines import Plan
 from tests.features.polling.harness import PollingHarness
@@ -89,15 +90,25 @@ def test_the_comparison_knows_filed_issues_and_what_is_out_of_scope() -> None:
     assert "Mobile app" not in text
 
 
-def test_replies_say_what_follows_for_a_plan_that_is_no_master_issue() -> None:
+def test_an_approval_makes_a_plan_a_master_issue_and_its_undoing_names_the_issues() -> None:
     world = proposed()
     assert "/ecos track" not in world.tell("/ecos approve")
     plan = world.open("anna", "WAZAA", "Shop", "- [ ] Sell gift cards")
     world.tell("/ecos split", where=plan)
 
-    assert "`/ecos track` makes it one" in world.tell("/ecos approve", where=plan)
-    world.tell("/ecos track", where=plan)
+    assert "/ecos track" not in world.tell("/ecos approve", where=plan)
     world.tell("/ecos undo split", where=plan)
     said = "\n".join(world.said(plan))
-    assert "It gets a roll-up." in said
+    assert world.id(plan) in masters_in_order(world.state)
     assert "issues/36)) that nobody has touched. A reply in" in said
+
+
+def test_a_line_that_says_in_which_repository_is_proposed_there() -> None:
+    world = proposed()
+    lines = "- [ ] Draw a chart in gerivdb/FLUENCE\n- [ ] Sort the helpers in src/util"
+    plan = world.open("anna", "WAZAA", "Shop", lines)
+
+    world.tell("/ecos split", where=plan)
+
+    said = "\n".join(world.said(plan))
+    assert (said.count("repository: FLUENCE"), said.count("repository: WAZAA")) == (1, 1)
