@@ -24,18 +24,20 @@ _MARKUP_IN_BODY = re.compile(rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?
 def title_of(line: Words, above: Words | None, source: str, *, may_cite: bool = False) -> str:
     """Code stays code. A word that would be a mention or markup becomes code; a person's name loses its ``@``."""
     markup = _MARKUP if may_cite else _MARKUP_OR_REFERENCE
-    start = f"{_fitted(above, source, ABOVE, markup)}: " if above else ""
-    return start + _fitted(line, source, TITLE_LIMIT - len(start), markup)
+    start = f"{_fit_title(above, source, ABOVE, markup)}: " if above else ""
+    return start + _fit_title(line, source, TITLE_LIMIT - len(start), markup)
 
 
 def write_inert(line: Words, source: str) -> str:
     """Write ``line`` for a body, so that it mentions nobody, links nothing and commands nothing."""
-    return _marked(line.words, _find_code(line, source), _MARKUP_IN_BODY)
+    return _mark_code(line.words, _find_code(line, source), _MARKUP_IN_BODY)
 
 
-def _fitted(line: Words, source: str, limit: int, markup: re.Pattern[str]) -> str:
+def _fit_title(line: Words, source: str, limit: int, markup: re.Pattern[str]) -> str:
     spans = _find_code(line, source)
-    titles = (_marked(shortened(line.words, size), spans, markup) for size in range(limit, 0, -1))
+    titles = (
+        _mark_code(shortened(line.words, size), spans, markup) for size in range(limit, 0, -1)
+    )
     return next(title for title in titles if len(title) <= limit)
 
 
@@ -43,7 +45,7 @@ def _find_code(line: Words, source: str) -> list[str]:
     return [span[2].strip() for span in _SPAN.finditer(source, line.start, line.end)]
 
 
-def _marked(words: str, spans: list[str], markup: re.Pattern[str]) -> str:
+def _mark_code(words: str, spans: list[str], markup: re.Pattern[str]) -> str:
     """``words`` have lost the backticks around ``spans``."""
     parts: list[str] = []
     for span in filter(None, spans):
