@@ -110,7 +110,6 @@ def test_an_approval_before_the_poll_of_an_edit_says_to_wait_for_it() -> None:
     assert site.list_filed() == ["N2", "N3"]
 
 
-@long
 def test_the_terminal_approves_an_edit_only_after_its_poll() -> None:
     site = PolledSite()
     site.untick_first_issue()
@@ -121,7 +120,6 @@ def test_the_terminal_approves_an_edit_only_after_its_poll() -> None:
     assert site.list_filed() == ["N2", "N3"]
 
 
-@long
 def test_a_comment_approves_the_edit_that_the_same_poll_finds() -> None:
     site = PolledSite()
     site.untick_first_issue()

@@ -88,14 +88,12 @@ async def test_no_trial_starts_after_the_days_last_attempt(machine):
     assert count_starts(machine) == 1
 
 
-@long
 async def test_outage_that_interrupts_the_last_attempt_publishes_nothing(machine):
     agent = "grep -q ecos-trial || touch half.txt; echo Bad Gateway; exit 1"
     assert await machine.run_once(agent, attempts=1) == ["agent-failed"]
     assert (machine.lab.pulls(), await list_runs(machine)) == ({}, [(0, None)])
 
 
-@long
 async def test_outage_that_looks_like_an_answer_does_not_pass_for_reading_an_edit(machine):
     assert await machine.run_once(WORK, "test ! -e 1.txt", daily_attempts=1) == ["tests-failed"]
     machine.lab.act(acts.EditIssue(USER, API, 1, body="With an index."))

@@ -59,7 +59,6 @@ def test_what_the_desktop_has_answered_makes_no_draft_on_the_laptop(commands, pa
     assert not OPEN.of(laptop.state)
 
 
-@long
 def test_an_approval_at_the_desktop_is_none_of_the_laptops_proposal():
     laptop = Laptop("token")
     laptop.tell("/ecos split")

@@ -249,7 +249,6 @@ def test_a_refused_token_changes_nothing(monkeypatch, token):
     assert len(laptop.warnings) == 1
 
 
-@pytest.mark.long
 def test_the_policy_erases_it_at_once(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
     laptop.policy = rules(select={"exclude": ["Vault"]})
@@ -281,7 +280,6 @@ def test_a_waiting_write_goes_out_when_it_returns(monkeypatch, restarts):
     assert (laptop.status(CHORE), laptop.labels(CHORE)) == (Status.READY, [])
 
 
-@pytest.mark.long
 def test_only_what_waited_before_waits_and_only_for_those_who_saw_that(monkeypatch):
     laptop = Laptop(monkeypatch)
     laptop.rewrite("tom", OTHER, f"Blocked by {LOCKS}")
@@ -324,7 +322,6 @@ def test_the_refusal_of_a_token_names_no_private_repository_to_an_agent(monkeypa
     assert "Vault" not in listed["stale"]
 
 
-@pytest.mark.long
 def test_an_operator_who_could_not_read_it_gets_no_details_while_it_is_hidden(monkeypatch):
     laptop = Laptop(monkeypatch, trust=[]).start_with(narrow)
 

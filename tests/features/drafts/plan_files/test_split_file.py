@@ -169,7 +169,6 @@ async def test_what_is_no_plan_file_is_refused_and_nothing_is_written(tmp_path, 
         assert not it.store.issues
 
 
-@long
 async def test_an_outsiders_copy_of_the_mark_does_not_make_the_files_issue(tmp_path, capfd):
     async with open_shop(tmp_path, capfd) as it:
         await it.act(acts.ChangeVisibility, Visibility.PUBLIC)

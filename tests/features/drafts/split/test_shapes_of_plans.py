@@ -146,7 +146,6 @@ def test_issue_that_is_no_master_yet_is_split_like_one():
     assert [issue.title for issue in comment.read(proposal).issues] == ["Measure", "Saw"]
 
 
-@long
 def test_details_stay_text_and_fit_into_the_body():
     details = ["Tell @anna, @a/b and `x`@c", r"\<img src=x> !\[a](b) &amp;lt;", "`/ecos` approve"]
     details += ["Keep the shelves straight. " * 9] * 12
