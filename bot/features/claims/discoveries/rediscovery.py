@@ -8,19 +8,15 @@ from collections.abc import Iterator
 from bot.features.claims.discoveries.filing import DISCOVERED, Discovery, FileIssue, list_links
 from bot.features.claims.discoveries.mark import DiscoveryMark, read_discovery_mark
 from bot.github.writes.marker import marker_of
-from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.say.log_text import LogDescription
-from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.fact import ItemObserved
-from bot.record.inbound import FeatureInbound, Inbound, ItemSnapshot
+from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
+from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.link import LinkDeclared, Origin, Provenance
-from bot.record.payload import Decided, Received
+from bot.record.payload import Received
 from bot.state.fold.facts import Fold
 from bot.state.keys import item_key
 from bot.state.model import State
@@ -43,45 +39,26 @@ class DiscoveryRecognised(Fact):
     discovery: Discovery
 
 
-class DiscoveryFinder(FeatureWorker):
-    """``_unlinked``: the issues with a mark, until they are linked."""
-
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
-        super().__init__(context, around)
-        self._unlinked: dict[IssueId, DiscoveryFound] = {}
-        self._changed = Signal(context.scheduler)
+class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
+    """Finds the issues with the mark of a discovery."""
 
     @property
     def busy(self) -> bool:
         return bool(self._list_due())
 
-    def decided(self, decided: Decided) -> None:
-        for fact in decided.facts:
-            if isinstance(fact, ItemObserved):
-                self._note(fact.item)
+    def _is_recorded(self, item: IssueId) -> bool:
+        return item in DISCOVERED.of(self._context.state)
 
-    async def run(self) -> None:
-        context = self._context
-        context.watch(lambda state: state.applied if self._unlinked else None, self._changed)
-        for snapshot in context.state.items.values():
-            self._note(snapshot)
-        while True:
-            for item in self._list_due():
-                if item not in DISCOVERED.of(context.state):
-                    cause = f"discovery:{item.repo}/{item.number}"
-                    await context.propose(Received(self._unlinked[item]), cause)
-                del self._unlinked[item]
-            await self._changed.wait()
+    def _read_mark(self, item: IssueId, body: str) -> DiscoveryFound | None:
+        mark = read_discovery_mark(body)
+        return None if mark is None else DiscoveryFound(item, mark, marker_of(body) or "")
 
-    def _note(self, item: ItemSnapshot) -> None:
-        state = self._context.state
-        is_own = state.app is not None and item.author.id == state.app.user
-        if not is_own or item.body is None or item.id in DISCOVERED.of(state):
-            return
-        body = self._context.words(item.body) or ""
-        if (mark := read_discovery_mark(body)) is not None:
-            self._unlinked[item.id] = DiscoveryFound(item.id, mark, marker_of(body) or "")
-            self._changed.set()
+    async def _link_due(self) -> None:
+        for item in self._list_due():
+            if not self._is_recorded(item):
+                cause = f"discovery:{item.repo}/{item.number}"
+                await self._context.propose(Received(self._unlinked[item]), cause)
+            del self._unlinked[item]
 
     def _list_due(self) -> list[IssueId]:
         """An issue that is being filed may be seen before its receipt, and any before the item where it was found."""

@@ -7,19 +7,15 @@ from collections.abc import Iterator
 
 from bot.features.drafts.split.facts import PARTS, SPLITS, PartRecognised
 from bot.features.drafts.split.origin import SplitOrigin, digest_lines, find_plan, read_origin
-from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.say.log_text import LogDescription
-from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.fact import ItemObserved
-from bot.record.inbound import FeatureInbound, Inbound, ItemSnapshot
+from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
+from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.link import Link, LinkDeclared, Origin, Provenance
-from bot.record.payload import Decided, Received
+from bot.record.payload import Received
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.keys import item_key
 from bot.state.model import State
@@ -39,46 +35,27 @@ class PartFound(FeatureInbound):
     lines: tuple[int, ...]
 
 
-class PartFinder(FeatureWorker):
-    """``_unlinked``: the issues that name a split, until they are linked. One may be read before its plan."""
-
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
-        super().__init__(context, around)
-        self._unlinked: dict[IssueId, SplitOrigin] = {}
-        self._changed = Signal(context.scheduler)
+class PartFinder(OwnIssueFinder[SplitOrigin]):
+    """Finds the issues that name a split. One may be read before its plan."""
 
     @property
     def busy(self) -> bool:
         return any(self._list_due())
 
-    def decided(self, decided: Decided) -> None:
-        for fact in decided.facts:
-            if isinstance(fact, ItemObserved):
-                self._note(fact.item)
+    def _is_recorded(self, item: IssueId) -> bool:
+        return item in PARTS.of(self._context.state)
 
-    async def run(self) -> None:
-        context = self._context
-        context.watch(lambda state: state.applied if self._unlinked else None, self._changed)
-        for item in context.state.items.values():
-            self._note(item)
-        while True:
-            for part, plan in [*self._list_due()]:
-                found = self._describe(part, plan)
-                await context.propose(Received(found), f"part:{part.repo}/{part.number}")
+    def _read_mark(self, item: IssueId, body: str) -> SplitOrigin | None:
+        return read_origin(body)
+
+    async def _link_due(self) -> None:
+        for part, plan in [*self._list_due()]:
+            found = self._describe(part, plan)
+            await self._context.propose(Received(found), f"part:{part.repo}/{part.number}")
+            del self._unlinked[part]
+        for part in [*self._unlinked]:
+            if not _is_unlinked(part, self._context.state):
                 del self._unlinked[part]
-            for part in [*self._unlinked]:
-                if not _is_unlinked(part, context.state):
-                    del self._unlinked[part]
-            await self._changed.wait()
-
-    def _note(self, item: ItemSnapshot) -> None:
-        state = self._context.state
-        is_own = state.app is not None and item.author.id == state.app.user
-        if not is_own or item.body is None or item.id in PARTS.of(state):
-            return
-        if (origin := read_origin(self._context.words(item.body) or "")) is not None:
-            self._unlinked[item.id] = origin
-            self._changed.set()
 
     def _list_due(self) -> Iterator[tuple[IssueId, IssueId]]:
         """List the issues to link now, each with its plan. One that is being filed may be seen before its receipt."""
