@@ -113,6 +113,12 @@ class Replica:
         """What each waiting cause received, oldest first."""
         return self._context.inbounds
 
+    async def wait_until(self, condition: Callable[[], object]) -> None:
+        """Return when ``condition`` holds. It may depend only on the state and the log. The caller limits the time."""
+        advanced = self._context.advanced
+        while not condition():
+            await advanced.wait(advanced.rung)
+
     def shut_out(self, installation: InstallationId) -> None:
         """GitHub gives no token for it, so it may be suspended or gone."""
         self._context.shut_out(installation)

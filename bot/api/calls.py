@@ -1,7 +1,7 @@
 """Runs an operation for a caller, puts its call into the log, and waits for the decision."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -16,7 +16,7 @@ from bot.record import codec
 from bot.record.clients import Grant
 from bot.record.inbound import FeatureInbound
 from bot.record.message import Message
-from bot.record.payload import Received
+from bot.record.payload import Done, Failed, ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
 from bot.replica import Replica
 from bot.state.feature_tables.claims import Claim
@@ -24,8 +24,6 @@ from bot.system.tasks import wait_for
 from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import IssueId
 
-POLL = 0.02
-"""Seconds between two looks at the state, for what has no notification."""
 CLAIM_OVER = "the claim of your issue has ended, and with it this token: stop working"
 
 
@@ -100,3 +98,16 @@ class Calls:
 
     async def send(self, cause: str, inbound: FeatureInbound, texts: tuple[Text, ...]) -> None:
         await commit(self.ports.log, codec.encode(Received(inbound), cause, texts))
+
+    def list_outcomes(self, cause: str) -> Iterator[Done | str]:
+        """List how the writes of ``cause`` have ended so far: each with its receipt, or why it was given up."""
+        for committed in self.ports.history.by_key(cause):
+            match codec.decode(committed.entry):
+                case Done() as receipt:
+                    yield receipt
+                case Failed(reason=reason, retry_at=None):
+                    yield reason
+                case Unparked(verdict=ParkedChoice.DROP):
+                    yield "the operator dropped the call"
+                case _:
+                    pass

@@ -48,6 +48,7 @@ from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.pending import is_ahead
 from bot.state.repo_settings import masters
+from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
 GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
@@ -127,6 +128,8 @@ class Context:
         self._renderer = ThreadPoolExecutor(1, thread_name_prefix="renderer")
         self.rendered_at: dict[Refresh, Instant] = {}
         """When each slow text was last rendered for a write."""
+        self.advanced = Notifier()
+        """Rings after each batch of entries, for requests. Workers use :meth:`watch`."""
         self._told: dict[Index, Signal] = {}
         self._late: dict[tuple[str, str, bytes], Signal] = {}
         self._undecided: dict[str, list[Signal]] = {}
@@ -272,6 +275,7 @@ class Context:
     def recorded(self) -> None:
         """After a batch of entries is folded, set the signals of the watches whose object changed."""
         self.freshness.note_decisions()
+        self.advanced.ring()
         for watch in self._watches:
             seen = watch.look(self.state)
             if seen is not watch.seen:

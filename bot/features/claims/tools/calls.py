@@ -5,7 +5,7 @@ from contextlib import suppress
 from hashlib import sha256
 
 from bot.api.caller import Caller
-from bot.api.calls import CLAIM_OVER, POLL, Calls
+from bot.api.calls import CLAIM_OVER, Calls
 from bot.errors import Outage, UserMistake
 from bot.features.claims.discoveries.filing import DISCOVERED, UNPLACED
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
@@ -17,13 +17,13 @@ from bot.orchestrator.runtime.recovery import received
 from bot.record import codec
 from bot.record.action import action_id
 from bot.record.fact import OperatorAnswered
-from bot.record.payload import Decided, Done, Failed, ParkedChoice, Unparked
+from bot.record.payload import Decided
 from bot.record.text import Text
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder
 from bot.system.tasks import wait_for
 from bot.vocabulary import Index, IssueId
 
-LINKING_LOOKS = 100
+LINKING_SECONDS = 2.0
 
 
 class ClaimCalls:
@@ -88,11 +88,8 @@ class ClaimCalls:
 
     async def _refusal(self, cause: str) -> WorkRefused | None:
         """Waits until ``cause`` is decided."""
-        while True:
-            state, life = self.replica.state, self.ports.history.by_key(cause)
-            if life and life[0].entry.index <= state.applied and cause not in state.waiting:
-                break
-            await asyncio.sleep(POLL)
+        await self.replica.wait_until(lambda: self._is_decided(cause))
+        life = self.ports.history.by_key(cause)
         payloads = (codec.decode(one.entry) for one in reversed(life))
         match next((one.facts for one in payloads if isinstance(one, Decided)), ()):
             case (OperatorAnswered((WorkRefused() as refused,)), *_):
@@ -100,25 +97,23 @@ class ClaimCalls:
             case _:
                 return None
 
+    def _is_decided(self, cause: str) -> bool:
+        state, life = self.replica.state, self.ports.history.by_key(cause)
+        return bool(life) and life[0].entry.index <= state.applied and cause not in state.waiting
+
     async def linked(self, new: IssueId) -> None:
         """Waits briefly until the links of a new issue count, so that the caller's next call sees them."""
-        for _ in range(LINKING_LOOKS):
-            if new not in UNPLACED.of(self.replica.state):
-                return
-            await asyncio.sleep(POLL)
+        with suppress(TimeoutError):  # they come later
+            async with asyncio.timeout(LINKING_SECONDS):
+                await self.replica.wait_until(lambda: new not in UNPLACED.of(self.replica.state))
 
     def filed(self, cause: str) -> int | str | None:
         """The number of the issue that it filed, why that was given up, or ``None`` while it is under way."""
-        for one in self.ports.history.by_key(cause):
-            match codec.decode(one.entry):
-                case Done(details=details) if filed := details.get(IssueFiled):
-                    return filed.number
-                case Failed(reason=reason, retry_at=None):
-                    return reason
-                case Unparked(verdict=ParkedChoice.DROP):
-                    return "the operator dropped the call"
-                case _:
-                    pass
+        for outcome in self._calls.list_outcomes(cause):
+            if isinstance(outcome, str):
+                return outcome
+            if filed := outcome.details.get(IssueFiled):
+                return filed.number
         return None
 
 

@@ -7,7 +7,7 @@ from typing import cast
 
 from bot.api.arguments import JsonObject, checked
 from bot.api.caller import Caller
-from bot.api.calls import POLL, Calls
+from bot.api.calls import Calls
 from bot.api.fitting import fitted
 from bot.config.values import quoted
 from bot.errors import UserMistake
@@ -296,8 +296,7 @@ async def _erase_texts(calls: Calls, texts: list[TextId], why: str) -> None:
     """Returns when this replica has erased them."""
     entry = codec.encode(Erased(tuple(texts), why), f"call:{calls.salt().hex()}")
     index = await commit(calls.ports.log, entry)
-    while calls.replica.state.applied < index:  # noqa: ASYNC110 erasing is rare
-        await asyncio.sleep(POLL)
+    await calls.replica.wait_until(lambda: calls.replica.state.applied >= index)
 
 
 async def _check_erasure(

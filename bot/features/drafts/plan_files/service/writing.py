@@ -1,9 +1,8 @@
 """Has the master issue of a plan file opened or updated, and waits until the state shows it."""
 
-import asyncio
 from collections.abc import Awaitable, Callable
 
-from bot.api.calls import POLL, Calls
+from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.plan_files.master_issue import (
     MasterIssue,
@@ -19,10 +18,9 @@ from bot.github.writes.issue_body import BODY_LIMIT
 from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import commit
 from bot.orchestrator.inputs.texts_to_reread import AGAIN
-from bot.orchestrator.why.cause_history import life_of
 from bot.record import codec
 from bot.record.inbound import Actor, CommandSubmitted, ItemChange, ItemWritten, Source
-from bot.record.payload import Done, Failed, Received
+from bot.record.payload import Done, Received
 from bot.state.feature_tables.plans import ENTRIES, TRACKED
 from bot.state.model import State
 from bot.state.views import ref_of
@@ -87,7 +85,7 @@ async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
         if receipt.text is None:
             name = ref_of(calls.replica.state, issue.item)
             raise refuse(file.path, f"somebody has just edited {name}. Ask again in a minute")
-        await _wait_until(lambda: _has_version(find_issue(), file))
+        await calls.replica.wait_until(lambda: _has_version(find_issue(), file))
     if issue.item not in TRACKED.of(calls.replica.state):
         await calls.decide(CommandSubmitted(issue.item, by, ("track",)))
     # A text of ecos states no links, so the person's command does. It checks rights and readers as usual.
@@ -127,7 +125,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     )
     cause = f"call:{calls.salt().hex()}"
     await commit(calls.ports.log, codec.encode(Received(written), cause, (title, body)))
-    await _wait_until(lambda: item in calls.replica.state.items)
+    await calls.replica.wait_until(lambda: item in calls.replica.state.items)
 
 
 async def _submit(calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | None) -> Done:
@@ -141,15 +139,8 @@ async def _submit(calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | 
     cause, refusals = await calls.decide(request, title, body)
     if refusals:
         raise refuse(file.path, "its issue is gone")
-    while True:
-        for event in life_of(cause, calls.ports.history):
-            if isinstance(event.payload, Done):
-                return event.payload
-            if isinstance(event.payload, Failed) and event.payload.retry_at is None:
-                raise UserMistake(f"The master issue was not written: {event.payload.reason}")
-        await asyncio.sleep(POLL)
-
-
-async def _wait_until(condition: Callable[[], bool]) -> None:
-    while not condition():  # noqa: ASYNC110 the state has no notification
-        await asyncio.sleep(POLL)
+    await calls.replica.wait_until(lambda: [*calls.list_outcomes(cause)])
+    outcome = next(calls.list_outcomes(cause))
+    if isinstance(outcome, str):
+        raise UserMistake(f"The master issue was not written: {outcome}")
+    return outcome
