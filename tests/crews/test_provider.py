@@ -166,7 +166,6 @@ def test_another_400_is_asked_again_without_the_schema_and_then_without_the_stre
     assert ["stream" in one for one in provider.settings] == [True, True, False]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("refused", ["stream_options", "stream"])
 def test_a_server_that_refuses_to_stream_or_to_count_is_charged(
     asking: Home, provider: Provider, refused: str

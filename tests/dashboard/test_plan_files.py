@@ -64,7 +64,6 @@ def test_a_viewer_sees_only_files_of_their_repositories_and_paths_stay_text():
     assert harness.state.applied == applied
 
 
-@long
 def test_a_new_installation_leads_from_a_file_to_a_proposal():
     harness = start(policy=replace(policy(), masters=(), language=Language("fr")))
     write(harness, VAULT, AWKWARD)

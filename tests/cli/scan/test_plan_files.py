@@ -38,7 +38,6 @@ def test_it_prints_the_command_that_splits_a_file(run, hub):
     assert list_asked_trees(hub) == ["lib"]
 
 
-@long
 def test_the_command_is_quoted_for_powershell(run, hub, monkeypatch):
     write(hub, LIB, AWKWARD)
     monkeypatch.setattr(terminal, "WINDOWS", True)

@@ -132,7 +132,6 @@ def test_missed_webhooks_are_fetched_before_work_is_given_out(away):
     assert laptop.call("ada", Next(laptop.plan, wait=50))["reason"] == "nothing-ready"
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("token", ["ghp_anna", None], ids=["token", "App"])
 def test_an_outage_holds_back_offers_and_the_closing_of_an_issue(token):
     laptop = Laptop(token)
@@ -156,7 +155,6 @@ def test_an_issue_that_was_opened_overnight_can_be_named_at_once():
     assert issue.title == "New"
 
 
-@pytest.mark.long
 def test_an_attempt_is_resumed_only_when_its_repository_is_read():
     laptop = Laptop()
     laptop.job()
@@ -180,7 +178,6 @@ def test_the_dashboard_says_when_it_is_stale():
     assert "stale" not in visitor.json("/")
 
 
-@pytest.mark.long
 def test_a_follower_gives_out_nothing_until_its_leader_has_caught_up():
     group = GroupHarness()
     with failing(BROKEN, "/app/hook/deliveries"):

@@ -144,13 +144,7 @@ def test_a_waiver_covers_an_earlier_commit(laptop, pushed):
 
 @pytest.mark.parametrize(
     "since",
-    [
-        "rejected",
-        *(
-            pytest.param(since, marks=long)
-            for since in ("nothing", "rejected by a stranger", "edited", "redrafted", "expired")
-        ),
-    ],
+    ["nothing", "rejected", "rejected by a stranger", "edited", "redrafted", "expired"],
 )
 def test_an_approval_files_only_what_is_still_wanted(laptop, since):
     laptop.rewrite("anna", PLAN, LINES)
@@ -174,7 +168,6 @@ def test_an_approval_files_only_what_is_still_wanted(laptop, since):
     assert any(words in replies for words in refusals) == (not filed)
 
 
-@long
 @pytest.mark.parametrize(
     ("command", "act", "fields", "why"),
     [
@@ -193,7 +186,6 @@ def test_a_reply_says_what_has_changed(laptop, command, act, fields, why):
     assert why in laptop.refusal(CHORE)
 
 
-@long
 def test_done_does_not_close_what_a_person_has_reopened_since():
     laptop = Laptop()
     laptop.tell(CHORE, "/ecos claim")

@@ -197,7 +197,6 @@ def test_the_operator_is_told_the_cause(monkeypatch):
     assert "token does not reach" in laptop.said(CHORE)[-1]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("visibility", ["private", "public"])
 def test_a_roll_up_keeps_its_history_while_its_readers_may_know_it(monkeypatch, visibility):
     story = STORY.replace(
@@ -297,7 +296,6 @@ def test_only_what_waited_before_waits_and_only_for_those_who_saw_that(monkeypat
         assert statuses == [Status.BLOCKED, Status.READY, Status.BLOCKED]
 
 
-@pytest.mark.long
 def test_a_personal_account_keeps_the_readers_and_the_settings_of_the_repository(monkeypatch):
     laptop = Laptop(monkeypatch, PERSONAL, "gerivdb", trust=[], trust_same_readers=True)
     laptop.act(acts.WriteFile("gerivdb", VAULT, ".github/ecos.yml", "language: fr"))

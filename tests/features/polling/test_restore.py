@@ -99,8 +99,9 @@ def test_a_split_is_neither_filed_nor_answered_again(way, loss):
     assert laptop.count_issues() == before[0]
 
 
-@long
-@pytest.mark.parametrize("way", ["token", "app", "webhooks"])
+@pytest.mark.parametrize(
+    "way", ["token", pytest.param("app", marks=long), pytest.param("webhooks", marks=long)]
+)
 def test_a_proposal_in_the_backup_files_nothing_twice_and_approves_nothing(way):
     laptop = Laptop(way)
     laptop.tell("/ecos split")
@@ -117,7 +118,6 @@ def test_a_proposal_in_the_backup_files_nothing_twice_and_approves_nothing(way):
     assert approval_of(laptop.id(TOUR), laptop.state) is None
 
 
-@long
 def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
@@ -265,7 +265,7 @@ def test_a_proposal_to_drop_an_issue_ends_only_by_a_release(language):
     assert not laptop.is_on_hold()
 
 
-@pytest.mark.parametrize("way", ["token", pytest.param("app", marks=long)])
+@pytest.mark.parametrize("way", ["token", "app"])
 def test_an_outsiders_copies_link_approve_and_hold_nothing(way):
     laptop = Laptop(way)
     laptop.ask()

@@ -242,7 +242,7 @@ def test_other_accounts_and_other_repositories_are_no_conflict():
     assert len(list_writers(first, elsewhere, app)) == 3
 
 
-@pytest.mark.parametrize("user", ["anna", pytest.param(None, marks=long)])
+@pytest.mark.parametrize("user", ["anna", None])
 def test_nobody_else_makes_it_stand_back(user):
     story = ECOSYSTEM.replace("tom: triage, rita", "tom: write, rita")
     harness = PollingHarness(user, store=seeded_store(story))

@@ -77,7 +77,6 @@ async def open_shop(folder, capfd, story=None):
         yield Shop(stage, environment, capfd)
 
 
-@long
 async def test_a_file_becomes_a_master_issue_once_and_a_change_proposes_only_what_is_new(
     tmp_path, capfd
 ):
@@ -144,7 +143,6 @@ async def test_it_says_what_becomes_public_and_names_no_private_place(tmp_path, 
         assert not any(place in "".join(bodies) for place in ("notes", "shop/api", "secret"))
 
 
-@long
 async def test_what_is_no_plan_file_is_refused_and_nothing_is_written(tmp_path, capfd):
     (tmp_path / "logo.md").write_bytes(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR")
     (tmp_path / "large.md").write_text(PLAN + "x" * 1_000_000)

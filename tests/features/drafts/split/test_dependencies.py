@@ -62,7 +62,6 @@ def test_the_plans_order_is_linked_where_the_approver_may_write_and_can_be_undon
     assert list_linked(world) == set()
 
 
-@long
 @pytest.mark.parametrize(
     ("row", "reply"),
     [
@@ -82,7 +81,6 @@ def test_a_wrong_line_links_nothing(row, reply):
     assert list_linked(world) == set()
 
 
-@long
 def test_a_models_dependencies_are_checked_and_linked_once():
     proposed = (
         ProposedDependency(COMPARE, (COPY, "Vault#7"), "It reads the copy"),

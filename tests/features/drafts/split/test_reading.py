@@ -186,7 +186,6 @@ def test_listed_paths_and_code_in_private_comments_reach_no_public_issue():
     assert [issue.key for issue in issues if issue.title in proposal] == ["N1"]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("body", ["Change compute_margin.", "See pricing/fees.py."])
 def test_a_wish_moves_no_private_name_or_path_to_a_public_issue(body):
     world = World(trust=JOINED)
