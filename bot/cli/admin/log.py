@@ -81,10 +81,8 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
 
     All else that a restore needs goes beside it, such as FILE.own-writes and FILE.ecos.env. Keep these files private.
     """
-    target, settings = Path(file), environment
-    with suppress(Misconfigured):  # a mistake in the settings must not cost the ledger
-        settings = with_saved(environment)
-    companions = list_companions(settings)
+    target = Path(file)
+    companions = list_companions(_read_settings(environment))
     with opened_ledger(environment) as history:
         for path in filter(os.path.lexists, _list_irreplaceable(companions, target)):
             raise Misconfigured(f"{path} exists already: name a new file")
@@ -114,6 +112,16 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
     }
     show_result(files | {"term": tip.term, "index": tip.index} | _integrity(check))
     return 0 if check.holds else 1
+
+
+def _read_settings(environment: Mapping[str, str]) -> Mapping[str, str]:
+    """Add the settings file, which may name the policy. A mistake in it must not cost the ledger, so it only warns."""
+    try:
+        return with_saved(environment)
+    except Misconfigured as mistake:
+        warning = "Warning: the backup may lack the policy, since the settings cannot be used"
+        show(f"{warning}: {mistake}", err=True)
+        return environment
 
 
 def _list_irreplaceable(companions: Sequence[Companion], target: Path) -> Iterator[Path]:

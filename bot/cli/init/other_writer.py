@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Iterable
-from contextlib import suppress
 
 from bot.cli.scan.running import Reader
 from bot.cli.scan.session import Session
@@ -23,10 +22,11 @@ MOST_REPOSITORIES = 10
 
 def warn_of_other_writer(reader: Reader, session: Session, login: str) -> list[str]:
     """Return the warning, if there is one. The scan cannot tell: it skips the comments that it has read before."""
-    writes = asyncio.run(_find_writes(reader, _list_busy_repositories(session), login))
+    writes, outage = asyncio.run(_find_writes(reader, _list_busy_repositories(session), login))
     at, item = max(writes, key=lambda write: write[0], default=(Instant(0), None))
     if at < wall_clock() - RECENT:
-        return []
+        doubt = f"Warning: ecos could not check whether another installation writes as @{login}"
+        return [f"{doubt}: {outage}. If one runs, stop it first."] if outage else []
     warning = (
         f"Warning: another installation of ecos wrote as @{login} in {item} at {minute(at)}. If it still runs, stop it "
         "first. Otherwise both may answer a command before one of them stands back."
@@ -45,11 +45,11 @@ def _list_busy_repositories(session: Session) -> list[RepositorySnapshot]:
 
 async def _find_writes(
     reader: Reader, repositories: Iterable[RepositorySnapshot], login: str
-) -> list[tuple[Instant, IssueRef]]:
-    """Find when and where ``login`` has sealed comments. An outage only shortens the list."""
+) -> tuple[list[tuple[Instant, IssueRef]], Outage | None]:
+    """Find when and where ``login`` has sealed comments. Also return the outage that cut the search short, if any."""
     writes = []
     async with reader.connect(attributed=False) as github:
-        with suppress(Outage):
+        try:
             for repo in repositories:
                 call = changes.COMMENTS.call(scan_installation(repo.owner), repo.name)
                 answer = await github.send(call)
@@ -57,4 +57,6 @@ async def _find_writes(
                     text, author = text_in(comment.json), comment.json.get("user") or {}
                     if text and text.seal and text.seal.intact and author.get("login") == login:
                         writes.append((instant(comment.read.updated_at), text.item))
-    return writes
+        except Outage as outage:
+            return writes, outage
+    return writes, None

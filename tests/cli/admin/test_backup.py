@@ -101,3 +101,14 @@ def test_all_that_a_restore_needs_is_saved_privately(
     assert saved["backup.ecosystem.yml"].read_text() == "owners: [gerivdb]\n"
     with closing(Database(saved["backup.own-writes"], SCHEMA)) as database:
         assert Journal(database.run, b"another").key == b"the key"
+
+
+def test_a_mistake_in_the_settings_is_told_and_does_not_cost_the_ledger(
+    ecos: Ecos, folder: Path, tmp_path: Path
+) -> None:
+    write_private(folder / "ecos.env", "ECOS_ECOSYSTEM=a.yml\nECOS_ECOSYSTEM=b.yml\n")
+    told = ecos("backup", str(tmp_path / "backup"))
+
+    assert (told.code, (tmp_path / "backup").exists()) == (0, True)
+    assert "may lack the policy" in told.err
+    assert "set a second time" in told.err

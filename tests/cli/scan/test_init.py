@@ -284,3 +284,12 @@ def test_init_is_remembered_and_a_scan_keeps_apart_from_it(
     assert f"not your bot in {installation}" in scan.err
     assert Path(".ecos/ledger.sqlite").exists()
     assert find_installation(user) == installation
+
+
+def test_it_says_if_it_could_not_look_for_another_installation(run: Shell, hub: Hub) -> None:
+    hub.trouble = at("/issues/comments?sort=updated&direction=desc", httpx.Response(404, json={}))
+
+    told = run(*OCTO)
+
+    assert told.code == 0
+    assert "could not check whether another installation writes as @anna" in told.out
