@@ -258,7 +258,15 @@ class Entry:
         if not name:
             given = "an empty row" if self.value in (None, "") else quoted(repr(self.value))
             raise self.mistake(f"{given} is not a name: remove it, or write a name and quote it")
+        self.refuse_garbled_name()
         return name
+
+    def refuse_garbled_name(self) -> None:
+        """Raise if this name or path has a control character from an escape, such as a line break."""
+        if not isinstance(self.node, yaml.ScalarNode) or self.node.style != '"':
+            return
+        if backslashes.is_garbled(self.node.value.strip()):
+            raise self.mistake(backslashes.ADVICE)
 
     def one_of(self, known: Iterable[T]) -> T:
         """The known name that this is, in whatever case."""

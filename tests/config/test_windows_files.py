@@ -11,6 +11,7 @@ from bot.config.plain_text import NotText, decode_leniently, decoded
 from bot.config.saved import read_saved
 from bot.config.values import key_file
 from bot.errors import Misconfigured
+from bot.runner.agents.profiles import load_profiles
 from bot.system.private_files import write_private
 from bot.system.small_files import MOST_BYTES
 
@@ -28,6 +29,15 @@ PATHS = [
     r"node .\test.js",
     r".\new.cmd",
     r"my tools\setup",
+    r"src\tests",
+    r"pytest src\tests",
+    r"src\new\tests",
+    r"src\__tests__",
+    r"venv\Lib",
+    r"{workspace}\build",
+    r"*\e2e",
+    r"out\x64",
+    r"lib\run.cmd",
 ]
 
 
@@ -54,12 +64,26 @@ SCRIPTS = [
     "cd ~\nmake",
     "echo $HOME\nmake",
     "cd C:\\work\nbuild.cmd",
+    "printf 'name\tvalue'",
+    "lint\n\ttest",
+    "lint\r\ntest",
+    "café",
 ]
 
 
 @pytest.mark.parametrize("script", SCRIPTS)
 def test_a_script_keeps_its_escapes(script):
     assert parse_document(json.dumps(script), "profiles.yml").value == script
+
+
+@pytest.mark.parametrize(
+    "line", [r'allow: ["tests\new.pem"]', r'test: ["tools\nox.exe", -s]', r'command: ["bin\npx"]']
+)
+def test_a_path_or_program_with_a_line_break_is_refused_with_the_cause(line, tmp_path):
+    file = tmp_path / "profiles.yml"
+    file.write_text(f"claude:\n  {line}\n")
+    with pytest.raises(Misconfigured, match=r"line 2: .*backslash.*single quotes"):
+        load_profiles(file, {})
 
 
 def test_a_story_keeps_its_line_breaks_but_garbles_no_path():

@@ -249,8 +249,16 @@ def _arguments(entry: Entry) -> Command:
     return tuple(map(_argument, entry.rows("[pytest, -q]")))
 
 
-def _own_command(entry: Entry) -> Command:
+def _read_command(entry: Entry) -> Command:
+    """Read a program and its arguments. Only these may have several lines."""
     command = _arguments(entry)
+    if command:
+        next(entry.rows("")).refuse_garbled_name()
+    return command
+
+
+def _own_command(entry: Entry) -> Command:
+    command = _read_command(entry)
     if command and is_relative(command[0]):
         raise entry.mistake(
             f"{quoted(command[0])} would be a file of the repository: write a whole path, or begin it with "
@@ -268,7 +276,7 @@ def is_relative(program: str) -> bool:
 def _commands(entry: Entry) -> tuple[Command, ...]:
     """One command, or a list of them."""
     several = isinstance(entry.value, list) and any(isinstance(one, list) for one in entry.value)
-    return tuple(filter(None, map(_arguments, entry.rows("") if several else (entry,))))
+    return tuple(filter(None, map(_read_command, entry.rows("") if several else (entry,))))
 
 
 def _repositories(entry: Entry) -> dict[str, Steps]:
