@@ -5,7 +5,7 @@
 
 import json
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from bot.config.document import Entry
 from bot.config.policy import policy_in
@@ -145,6 +145,13 @@ class Ledger:
         if own:
             claims = tuple(one for one in claims if link_of(PULL, one)[:2] == (PULL, DEPENDS))
         self.texts[origin] = Said(claims, self.may(by, origin[0]), by == BOT and not own, nth)
+
+    def delete(self, by: str, origin: Origin) -> None:
+        """What the pull request waits for outlasts a comment that a bot deletes."""
+        said = self.texts.pop(origin)
+        if by == BOT and origin[0] == PULL:
+            kept = (claim for claim in said.claims if link_of(PULL, claim)[:2] == (PULL, DEPENDS))
+            self.texts[origin] = replace(said, claims=tuple(kept))
 
     def _is_kept_from_bots(self, origin: Origin) -> bool:
         """The description of the pull request, and its comments that say what it waits for."""

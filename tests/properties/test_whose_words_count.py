@@ -86,7 +86,7 @@ class Play:
             case "delete" if comment:
                 self.harness.act(acts.DeleteComment(by, CommentId(comment)))
                 self.comments.remove((place, CommentId(comment)))
-                del ledger.texts[place, comment]
+                ledger.delete(by, (place, comment))
             case "confirm":
                 asked = self.harness.say(by, name(item), f"/ecos confirm {name(step.other)}")
                 done = ledger.confirm(by, item, step.other)
@@ -286,6 +286,7 @@ plays = (
         Step("write", "tom", 0, says=((DEPENDS, PULL),)),
     ],
 )
+@example(OPEN, [Step("write", "anna", PULL, says=((DEPENDS, 0), (USES, 1))), Step("delete", BOT)])
 def test_what_counts_is_what_somebody_who_may_wrote_or_confirmed(
     setting: Setting, steps: list[Step]
 ) -> None:

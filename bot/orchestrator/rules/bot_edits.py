@@ -1,10 +1,10 @@
-"""Keeps the dependencies of a person's pull request when a bot without rights edits the text that states them."""
+"""Keeps the dependencies of a person's pull request when a bot without rights edits or deletes their text."""
 
 from bot.frozen import replace
 from bot.orchestrator.inputs.incoming_text import is_bots_edit
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import EvidenceStated
-from bot.record.inbound import CommentWritten, Inbound, ItemWritten
+from bot.record.fact import GONE, EvidenceStated
+from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
 from bot.record.link import StatedBlocker
 from bot.state.feature_tables.agents import is_mute
 from bot.state.model import State, Statement
@@ -27,6 +27,28 @@ def keep_dependencies(
     return (
         _add_to_statement(before, stated) if is_bots_edit(inbound, known, situation.me) else stated
     )
+
+
+def keep_deleted_dependencies(
+    tombstone: EvidenceStated, deleted: CommentDeleted, known: State
+) -> EvidenceStated:
+    """Return ``tombstone``, with the comment's dependencies if a bot deleted it. Its words are erased all the same.
+
+    What an earlier notice of the deletion kept stays: an import does not know who deleted the comment.
+    """
+    before = known.statements.get(tombstone.origin)
+    if before is None or deleted.item.kind is not ItemKind.PULL_REQUEST:
+        return tombstone
+    remover = deleted.source.sender
+    is_by_bot = remover.id != before.provenance.by and is_mute(remover, deleted.item.id.repo, known)
+    dependencies = tuple(
+        evidence
+        for evidence in before.evidence
+        if evidence.link.relation is Relation.DEPENDS_ON and evidence.link.source == deleted.item.id
+    )
+    if dependencies and (is_by_bot or before.at == GONE):
+        return replace(tombstone, provenance=before.provenance, evidence=dependencies)
+    return tombstone
 
 
 def _is_bots_edit_of_comment(written: CommentWritten, known: State) -> bool:

@@ -16,7 +16,7 @@ from bot.orchestrator.inputs.moved_description import pass_on_confirmations
 from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.inputs.texts_to_reread import REVEALED
-from bot.orchestrator.rules.bot_edits import keep_dependencies
+from bot.orchestrator.rules.bot_edits import keep_deleted_dependencies, keep_dependencies
 from bot.orchestrator.say.audience import other_end
 from bot.record.fact import GONE, EvidenceStated, Fact
 from bot.record.inbound import (
@@ -56,7 +56,7 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
     if source is None or source.repository is None or written_in is None:
         return NOTHING
     # the webhook of a deleted comment may be the first that brings a new body
-    facts: list[Fact] = [_withdrawn(inbound)] if isinstance(inbound, CommentDeleted) else []
+    facts = _withdraw_comment(inbound, situation) if isinstance(inbound, CommentDeleted) else []
     edited = isinstance(inbound, CommentWritten) and inbound.edited
     moved = written_in.id != source.repository.id
     known = situation.known.repositories.get(written_in.id)
@@ -185,12 +185,13 @@ def _added(
     return (*before, *(one for one in now if one.words.end not in meant))
 
 
-def _withdrawn(inbound: CommentDeleted) -> EvidenceStated:
-    """A tombstone for the deleted comment, so that a late ``created`` webhook does not bring it back."""
+def _withdraw_comment(inbound: CommentDeleted, situation: Situation) -> list[Fact]:
+    """Return a tombstone for the deleted comment, so that a late ``created`` webhook does not bring it back."""
     origin = Origin(inbound.item.id, inbound.comment)
     sender = inbound.source.sender
     remover = Provenance(sender.id, sender.login, Permission.NONE)
-    return EvidenceStated(origin, None, remover, GONE, ())
+    tombstone = EvidenceStated(origin, None, remover, GONE, ())
+    return [keep_deleted_dependencies(tombstone, inbound, situation.known)]
 
 
 def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[LinkStatement, ...]:

@@ -4,7 +4,8 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Webhook
-from bot.vocabulary import RepoName
+from bot.record.link import Origin
+from bot.vocabulary import HOUR, RepoName
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness
 
@@ -62,6 +63,32 @@ def test_only_a_person_removes_a_dependency_from_a_comment(polls):
     assert settle(harness).links() == {DEPENDENCY}
 
     harness.edit("anna", comment, "It waits no more.")
+    assert settle(harness).links(confirmed=False) == set()
+
+
+def test_a_dependency_outlasts_the_comment_that_a_bot_deletes_but_its_words_do_not():
+    harness = open_pull(ReplicaHarness(), "")
+    comment = harness.say("anna", PULL, f"{WAITS}\n\nPart of WAZAA#29")
+    text = settle(harness).state.statements[Origin(harness.id(PULL), comment)].text
+    assert harness.history.text(text)
+
+    harness.act(acts.DeleteComment("renobot", comment))
+    assert settle(harness).wait(HOUR).links() == {DEPENDENCY}
+    assert harness.history.text(text) is None
+
+    harness.say("anna", PULL, "/ecos status")
+    assert "**blocked**" in settle(harness).said(PULL)[-1]
+    harness.say("anna", PULL, "/ecos unlink FLUENCE#20")
+    assert settle(harness).links() == set()
+
+
+def test_a_dependency_ends_with_the_comment_that_a_person_deletes():
+    harness = open_pull(ReplicaHarness(), "")
+    comment = harness.say("anna", PULL, WAITS)
+    assert settle(harness).links() == {DEPENDENCY}
+
+    harness.act(acts.DeleteComment("anna", comment))
+
     assert settle(harness).links(confirmed=False) == set()
 
 
