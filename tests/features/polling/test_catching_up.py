@@ -108,6 +108,17 @@ def test_nothing_is_published_after_a_sleep_until_the_plan_is_read_again():
     assert (answer.stale, answer.stop) == ("", Ending.STOPPED)
 
 
+def test_the_beat_of_a_released_runner_waits_until_its_issue_is_read_again():
+    laptop = Laptop()
+    job = laptop.job()
+    laptop.close(laptop.issue)
+    laptop.sleep(NIGHT)
+
+    answer = laptop.ask(runs.Beat(PROFILE, job.token, 1))
+
+    assert (answer.stale, answer.stop) == ("", Ending.STOPPED)
+
+
 def test_a_sleep_is_noticed_while_only_the_clock_of_the_machine_shows_it():
     laptop = Laptop()
     job = laptop.job()

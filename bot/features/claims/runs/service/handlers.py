@@ -133,6 +133,9 @@ class RunService:
             )
             if _is_news(booking, new) and not _interruption(caller, booking):
                 await self._calls.decide(call)
+            if not asked.text_digest:
+                # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
+                await self._stale.wait(partial(self._stale.check_item, caller, booking.item))
             overtaken = await self._overtaken(caller, booking)
             staleness = self._stale.check_item(caller, booking.item)
             digest = "" if staleness else asked.text_digest
