@@ -11,6 +11,7 @@ from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import OperatorSpoke
+from bot.record.message import MistakeKind
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR
@@ -150,6 +151,31 @@ def test_a_proposal_that_was_judged_on_the_terminal_after_the_backup_is_not_open
 
     assert not OPEN.of(laptop.state)
     assert (laptop.count_issues(), laptop.said(PLAN)) == before
+
+
+@pytest.mark.parametrize("was_approved", [True, pytest.param(False, marks=long)])
+def test_a_split_of_the_terminal_after_the_backup_is_unknown_and_filed_once(was_approved):
+    laptop = Laptop("token")
+    before = laptop.count_issues()
+
+    def type_command(*words):
+        cause = f"terminal:{laptop.now}"
+        laptop.propose(Received(OperatorSpoke("root", words)), cause)
+        laptop.catch_up()
+        decisions = (payload for payload in laptop.payloads() if isinstance(payload, Decided))
+        return next(decision for decision in decisions if decision.cause == cause)
+
+    type_command("split", PLAN)
+    (draft,) = OPEN.of(laptop.state)
+    if was_approved:
+        type_command("approve", draft)
+    laptop.lose("restore")
+
+    (answer,) = type_command("approve", draft).facts
+    assert [message.kind for message in answer.messages] == [MistakeKind.NO_SUCH_DRAFT]
+    type_command("split", PLAN)
+    type_command("approve")
+    assert laptop.count_issues() == before + 2
 
 
 @long
