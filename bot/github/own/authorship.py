@@ -112,9 +112,11 @@ class Authorship:
             return False
         if holder is not None:  # a copy is younger; a transferred text keeps its time
             return holder.created == text.created and holder.repo != text.posted.repo
-        if text.created > seal.at + ARRIVES:
-            return False
+        is_in_time = text.created <= seal.at + ARRIVES
         if any(seal.is_made_with(journal.key, place) for place in text.places):
-            return True  # its answer never came, or the journal is from a backup
-        of_a_lost_key = seal.at <= journal.users[text.by]
+            # Its answer never came, or the journal is from a backup. A request can arrive after a night's sleep.
+            return is_in_time or seal.intact
+        if not text.comment and seal.intact:
+            return True  # Another installation of this account filed it, and it must not be filed again.
+        of_a_lost_key = is_in_time and seal.at <= journal.users[text.by]
         return of_a_lost_key and (seal.intact or text.created >= seal.at - ARRIVES)
