@@ -49,10 +49,14 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
         return read_origin(body)
 
     async def _link_due(self) -> None:
+        context = self._context
         for part, plan in [*self._list_due()]:
             found = self._describe(part, plan)
-            await self._context.propose(Received(found), f"part:{part.repo}/{part.number}")
-            del self._unlinked[part]
+            cause = f"part:{part.repo}/{part.number}@{context.state.applied}"
+            await context.propose(Received(found), cause)
+            await context.decided(cause)
+            if not _is_outdated(found, context.state):
+                self._unlinked.pop(part, None)
         for part in [*self._unlinked]:
             if not _is_unlinked(part, self._context.state):
                 del self._unlinked[part]
@@ -85,11 +89,17 @@ def _is_unlinked(part: IssueId, state: State) -> bool:
     return part in state.items and part not in PARTS.of(state) and not is_dropped(part, state)
 
 
+def _is_outdated(found: PartFound, state: State) -> bool:
+    """Tell whether the plan was edited after its lines were looked for. Then they are looked for again."""
+    entries = ENTRIES.of(state).get(found.item)
+    return entries is not None and entries.text != found.text
+
+
 def link_found_part(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PartFound):
         return NOTHING
     plan, part, state = inbound.item, inbound.part, situation.known
-    if plan not in state.items or not _is_unlinked(part, state):
+    if plan not in state.items or not _is_unlinked(part, state) or _is_outdated(inbound, state):
         return NOTHING
     by = Provenance(situation.me, "ecos", Permission.TRIAGE)
     blockers = (Link(part, Relation.DEPENDS_ON, blocker) for blocker in inbound.needs)

@@ -17,6 +17,7 @@ from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.runtime.scheduler import Signal
+from bot.orchestrator.sync.part_titles import log_matches
 from bot.record.draft import CrewFault, Engine, Purpose
 from bot.vocabulary import DraftId
 
@@ -47,6 +48,7 @@ class CrewRunner(DraftRunner):
         context, item = self._context, draft.item
         lookups = Lookups(item, context, self._around, is_resumed=len(draft.steps) > 1)
         if not draft.steps:
+            await log_matches(item, context)  # The plan may have been edited a moment ago.
             plan = stamped((item,), item, context.state)
             if (first := await lookups.brief(Purpose.SPLIT)) is None:
                 raise NoDraft(CrewFault.EMPTY)
