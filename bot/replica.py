@@ -90,6 +90,7 @@ class Replica:
             app.host,
             webhooks=limits.has_webhooks,
             began=lambda: context.since,
+            now=lambda: context.now,
         )
         self.contact = context.contact
         self.freshness = context.freshness

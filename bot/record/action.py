@@ -4,6 +4,7 @@ A ``Desired`` action names a state to reach, not what to write: that is found ou
 an older one that still waits.
 """
 
+from collections.abc import Iterator
 from enum import StrEnum
 from hashlib import sha256
 from typing import TYPE_CHECKING, NewType
@@ -49,6 +50,26 @@ class Action:
         return tuple(item.repo for item in (self.item, *self.threads))
 
 
+class Actions:
+    """Actions inside a fact or a table. Not a tuple, so that msgspec asks the codec to write their kinds."""
+
+    __slots__ = ("_all",)
+
+    def __init__(self, *actions: Action) -> None:
+        self._all = actions
+
+    def __iter__(self) -> Iterator[Action]:
+        return iter(self._all)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Actions) and self._all == other._all
+
+    __hash__ = None  # type: ignore[assignment] # never used as a key
+
+    def __repr__(self) -> str:
+        return f"Actions{self._all!r}"
+
+
 class Desired(Action):
     """An action that brings ``what`` of ``item`` in line with the state."""
 
@@ -66,7 +87,8 @@ class Reply(Action):
 
     ``mistaken``: digests of the commands, if the reply does nothing but explain their mistakes. Once all are corrected,
     it is withdrawn. ``folds``: earlier replies to the same questions are folded; false in older logs.
-    ``was_posted``: the text had its answer before a restore, so the comment is only looked for.
+    ``was_posted``: the text had its answer before a restore, so the comment is only looked for. ``counted``: if the
+    text gets 😕, the digests of its commands that a restored ledger has to run all the same.
     """
 
     item: IssueId
@@ -74,6 +96,7 @@ class Reply(Action):
     mistaken: tuple[str, ...] = ()
     folds: bool = False
     was_posted: bool = False
+    counted: tuple[str, ...] = ()
 
     @property
     def tells_of_failure(self) -> bool:

@@ -13,7 +13,7 @@ import msgspec
 
 from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import upcasters
-from bot.record.action import Reply
+from bot.record.action import Actions, Reply
 from bot.record.detail import Details
 from bot.record.entry import Entry, Proposal
 from bot.record.fact import OperatorAnswered
@@ -50,6 +50,7 @@ class WrittenReply(msgspec.Struct, omit_defaults=True):
     mistaken: tuple[str, ...] = ()
     folds: bool = False
     was_posted: bool = False
+    counted: tuple[str, ...] = ()
 
 
 class WrittenAnswer(msgspec.Struct):
@@ -84,11 +85,13 @@ _NO_DETAILS = Details()
 
 def _spelled(value: Any) -> tuple[Tagged, ...]:
     """The encoding hook of msgspec, for types that it does not know."""
-    assert isinstance(value, Details), f"no noun holds a {type(value).__name__}"
+    assert isinstance(value, Details | Actions), f"no noun holds a {type(value).__name__}"
     return _tag_all(value) if value else ()
 
 
-def _unspelled(shape: type, value: Any) -> Details:
+def _unspelled(shape: type, value: Any) -> Details | Actions:
+    if shape is Actions:
+        return Actions(*_untag_all(_decode_tagged(_encoder.encode(value))))
     assert shape is Details, f"no noun holds a {shape.__name__}"
     return Details(*_untag_all(_decode_tagged(_encoder.encode(value)))) if value else _NO_DETAILS
 
@@ -256,7 +259,12 @@ def _wire(noun: Any) -> Any:
         )
     if shape is Reply:
         return WrittenReply(
-            noun.item, _tag_all(noun.messages), noun.mistaken, noun.folds, noun.was_posted
+            noun.item,
+            _tag_all(noun.messages),
+            noun.mistaken,
+            noun.folds,
+            noun.was_posted,
+            noun.counted,
         )
     return WrittenAnswer(_tag_all(noun.messages)) if shape is OperatorAnswered else noun
 
@@ -270,7 +278,14 @@ def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
 
 
 def _reply(wire: WrittenReply) -> Reply:
-    return Reply(wire.item, _untag_all(wire.messages), wire.mistaken, wire.folds, wire.was_posted)
+    return Reply(
+        wire.item,
+        _untag_all(wire.messages),
+        wire.mistaken,
+        wire.folds,
+        wire.was_posted,
+        wire.counted,
+    )
 
 
 def _answered(wire: WrittenAnswer) -> OperatorAnswered:

@@ -129,6 +129,7 @@ class Hindrance(StrEnum):
     PUSHED = "pushed"
     OVERRULED = "overruled"
     EXPIRED = "expired"
+    STOOD_BACK = "stood-back"
 
 
 class EarlierAnswer(StrEnum):
@@ -152,7 +153,7 @@ class ReadLate(Detail):
     """The commands at ``origin`` are read after ``age``, in whole hours, and GitHub shows ``changes`` since.
 
     ``earlier``: the answer of an ecos whose log is lost, as before a restore. ``lacks_reaction``: that ecos stopped
-    after its reply, so it may not have done what the reply announces.
+    after its reply, so it may not have done what the reply announces. ``counted``: as in that ``Reply``.
     """
 
     origin: Origin
@@ -160,3 +161,4 @@ class ReadLate(Detail):
     earlier: EarlierAnswer = EarlierAnswer.NONE
     changes: tuple[Change, ...] = ()
     lacks_reaction: bool = False
+    counted: tuple[str, ...] = ()

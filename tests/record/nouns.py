@@ -9,7 +9,7 @@ from typing import Any, Union, get_args, get_origin, get_type_hints
 from hypothesis import strategies as st
 
 from bot.feature_list import register_features
-from bot.record.action import Action
+from bot.record.action import Action, Actions
 from bot.record.detail import Detail, Details
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
@@ -40,6 +40,8 @@ def drawn(shape: Any) -> st.SearchStrategy[Any]:
         return plain[shape]
     if shape is Details:
         return st.lists(drawn(Detail), max_size=2).map(lambda found: Details(*found))
+    if shape is Actions:
+        return st.lists(drawn(Action), max_size=2).map(lambda actions: Actions(*actions))
     if shape in OPEN:
         return st.one_of([drawn(noun) for noun in nouns_of(shape)])
     if hasattr(shape, "__supertype__"):
@@ -66,6 +68,8 @@ def filled(shape: Any) -> Any:
         return plain[shape]
     if shape is Details:
         return Details(filled(Detail))
+    if shape is Actions:
+        return Actions(filled(Action))
     if shape in OPEN:
         return filled(nouns_of(shape)[0])
     if hasattr(shape, "__supertype__"):

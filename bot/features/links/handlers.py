@@ -129,20 +129,25 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
     ):
         return Answer(OverrulingConfirmed(ordered), (OrderOverruled(ordered, speaker.provenance),))
     if not between:
-        return Answer(MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink"))
+        unknown = MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink")
+        return Answer(unknown, is_for_other_ledgers=True)
     meant = tuple(
         link
         for link in between
         if (link.source == source or link.relation is Relation.RELATES)
         and command.relation in (None, link.relation)
     )
-    if _has_newer_text(meant, speaker, situation.known):
+    if speaker.has_run:  # It ran before a restore, so only what a newer text states again stays.
+        meant = tuple(
+            link for link in meant if not _has_newer_text((link,), speaker, situation.known)
+        )
+    elif _has_newer_text(meant, speaker, situation.known):
         return Answer(NotRun(Hindrance.EDITED, "unlink"))
     gone = tuple(link for link in meant if records[link].declaration or records[link].live)
     stays = tuple(link for link in meant if records[link].native.theirs)
     confirmed = UnlinkConfirmed(gone, stays, () if meant else between)
     if not gone:
-        return Answer(confirmed, failed=True)
+        return Answer(confirmed, failed=True, is_for_other_ledgers=True)
     thread = speaker.origin.item if speaker.origin else ends[0]
     removed = LinksRemoved(thread, gone, speaker.provenance, speaker.at)
     facts: tuple[Fact, ...] = (*declined(gone, speaker), removed)
@@ -196,7 +201,7 @@ def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> 
     ends = command.source, command.target
     edits = () if isinstance(command, syntax.Link) else (Hindrance.EDITED,)
     if isinstance(command, syntax.Unlink):
-        return Subject(ends, inspects=edits, matter="link", undoes=True)
+        return Subject(ends, inspects=edits, matter="link", undoes=True, is_lasting=True)
     return Subject(ends, (Hindrance.CLOSED,), edits, matter="link", is_lasting=True)
 
 

@@ -6,6 +6,7 @@ much happens in private.
 """
 
 import re
+from collections.abc import Sequence
 from hashlib import sha256
 
 from bot.record.action import ActionId
@@ -13,6 +14,7 @@ from bot.record.action import ActionId
 _MARKER = re.compile(r"<!-- ecos:(?:reply [0-9a-f]+|(?:links|run) v1 [0-9a-f]+) -->")
 FAILURE_MARK = "<!-- ecos:failed -->"
 """Follows the marker of a reply to a command that did not run, since ecos may stop before it has given 😕."""
+_COUNTED = re.compile(r"<!-- ecos:counted((?: [0-9a-f]{16})+) -->")
 
 
 def digest(text: str) -> str:
@@ -22,6 +24,18 @@ def digest(text: str) -> str:
 
 def reply_marker(action: ActionId) -> str:
     return f"<!-- ecos:reply {action} -->"
+
+
+def write_counted(commands: Sequence[str]) -> str:
+    """Write the mark with the digests of the commands that count although their text gets 😕."""
+    return f"<!-- ecos:counted {' '.join(commands)} -->" if commands else ""
+
+
+def read_counted(body: str) -> list[str]:
+    """Read the digests that follow the marker of a reply."""
+    marker = marker_of(body)
+    found = _COUNTED.search(body.rpartition(marker)[2]) if marker else None
+    return found[1].split() if found else []
 
 
 def kept_marker(aspect: str, text: str) -> str:

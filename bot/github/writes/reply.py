@@ -6,7 +6,15 @@ https://docs.github.com/rest/issues/comments
 from bot.errors import BrokenInvariant
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
-from bot.github.writes.marker import FAILURE_MARK, digest, marks_kept, reply_marker, signed, text_of
+from bot.github.writes.marker import (
+    FAILURE_MARK,
+    digest,
+    marks_kept,
+    reply_marker,
+    signed,
+    text_of,
+    write_counted,
+)
 from bot.github.writes.own_comments import (
     Found,
     Removed,
@@ -37,8 +45,9 @@ async def reply(task: Task) -> Result:
             return wait
     if isinstance(task.action, Reply) and task.action.was_posted:
         return Performed(status=0, as_of=task.as_of, already=True)
-    has_failed = isinstance(task.action, Reply) and task.action.tells_of_failure
-    marker = reply_marker(task.id) + (FAILURE_MARK if has_failed else "")
+    marker = reply_marker(task.id)
+    if isinstance(task.action, Reply) and task.action.tells_of_failure:
+        marker += FAILURE_MARK + write_counted(task.action.counted)
     body = {"body": signed(task.text, marker)}
     call = Call(task.installation, "POST", f"{thread_path(task)}/comments", body=body)
     meaning = await ask(task, call, read_comment)

@@ -82,6 +82,7 @@ class Surveying(Protocol):
 class _Work:
     """One cause in progress. ``failures``: how often GitHub could not answer since ``since``; ``answers``: the
     responses that did arrive. ``targets``: how many of the items that its texts name are looked up.
+    ``is_regathered``: gathering took so long that it was done again.
     """
 
     context: Context
@@ -92,6 +93,7 @@ class _Work:
     failures: int = 0
     disputes: int = 0
     targets: int = TARGET_LIMIT
+    is_regathered: bool = False
 
     async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         """Send the ``calls`` that have no cached answer."""
@@ -206,6 +208,7 @@ class DecisionWorker:
         source = source_of(work.inbound)
         if source and source.repository and context.state.is_out_of_reach(source.repository.id):
             return OUT_OF_REACH_PAUSE
+        began = context.now
         try:
             gathered = await gather(cause, work.inbound, self._around, work, work.targets)
         except Outage as outage:
@@ -213,6 +216,10 @@ class DecisionWorker:
         except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on
             return await self._park(cause, broken(error, GATHERING), error)
         await context.locks.free(gathered.wanted)
+        if context.now - began >= LATE and not (work.is_regathered or is_imported(work.inbound)):
+            # The machine may have slept meanwhile, and then a command is late by now.
+            work.answers, work.is_regathered = ResponseCache(), True
+            return AT_ONCE
         waiting = context.state.waiting.get(cause)
         if waiting is None:  # with PBFT, a decision of the previous primary can still be committed
             return None

@@ -67,8 +67,8 @@ class GatherDependencies:
     """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
 
     ``rights``: a cache for the repositories that are being imported, managed by the import. If ``fetches`` is false,
-    items that an imported text names are not fetched. Without ``webhooks``, the App needs no events. ``began``:
-    as in ``Asked``.
+    items that an imported text names are not fetched. Without ``webhooks``, the App needs no events. ``began`` and
+    ``now``: as in ``Asked``.
     """
 
     state: Callable[[], State]
@@ -79,6 +79,7 @@ class GatherDependencies:
     fetches: bool = True
     webhooks: bool = True
     began: Callable[[], Instant] = lambda: Instant(0)
+    now: Callable[[], Instant] = lambda: Instant(0)
 
 
 async def gather(
@@ -114,9 +115,10 @@ async def gather(
     examined = any(_examined(heard.reading) for heard in heard_texts)
     if examined and (lacks := await _lacks(asking, own)) is not None:
         found.append(lacks if around.webhooks else Lacks(lacks.permissions))
-    commands, awaited, began = tuple(questions.commands), tuple(questions.awaited()), around.began()
+    commands, awaited = tuple(questions.commands), tuple(questions.awaited())
+    times = around.began(), max(around.now(), state.recorded_at)
     asked = Asked(
-        cause, inbound, commands, state, own, around.salt, app, awaited, questions.wanted, began
+        cause, inbound, commands, state, own, around.salt, app, awaited, questions.wanted, *times
     )
     found += await late_lookups.look_up(heard_texts, questions.permissions, asked, asking)
     for need in NEEDS.rows:

@@ -16,7 +16,7 @@ from bot.github.objects import GHOST, Account, Pull, actor, instant, parse
 from bot.github.port import Call, Outcome
 from bot.github.reconcile import date_of
 from bot.github.thumbs import Reaction, reactions_call
-from bot.github.writes.marker import FAILURE_MARK, marker_of, reply_marker
+from bot.github.writes.marker import FAILURE_MARK, marker_of, read_counted, reply_marker
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Subject, item_named
 from bot.orchestrator.inputs.incoming_text import place_of
@@ -28,7 +28,15 @@ from bot.orchestrator.rules.late_command import list_watched
 from bot.record import action
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Origin
-from bot.record.observed import LATE, Change, EarlierAnswer, Hindrance, PermissionSeen, ReadLate
+from bot.record.observed import (
+    LATE,
+    OTHER_STAND_IN,
+    Change,
+    EarlierAnswer,
+    Hindrance,
+    PermissionSeen,
+    ReadLate,
+)
 from bot.state.visibility import may_know
 from bot.vocabulary import (
     HOUR,
@@ -66,7 +74,7 @@ async def _look_up_text(
     if not heard.reading.placed or where is None or installation is None:
         return None
     is_before_start = incoming.written_at < asked.began and not incoming.edited
-    if state.recorded_at - incoming.written_at < LATE and not is_before_start:
+    if asked.now - incoming.written_at < LATE and not is_before_start:
         return None
     has_rights = any(
         (seen.user, seen.repo) == (incoming.by.id, where.id)
@@ -79,7 +87,7 @@ async def _look_up_text(
     call = reactions_call(installation, where.name, incoming.origin)
     reactions = await thread.send(call) if call else None
     github_time = date_of(reactions) if reactions else None  # The laptop's clock may be wrong.
-    age = max(0, (github_time or state.recorded_at) - incoming.written_at)
+    age = max(0, (github_time or asked.now) - incoming.written_at)
     if age < LATE and not is_before_start:
         return None
     earlier = await thread.read_earlier_answer(reactions)
@@ -90,7 +98,19 @@ async def _look_up_text(
     if age < LATE and earlier is EarlierAnswer.NONE:
         return None
     found = await _find_changes(heard, thread) if has_rights else ()
-    return ReadLate(incoming.origin, Duration(age - age % HOUR), earlier, found, lacks_reaction)
+    counted = await thread.list_counted_commands() if earlier is EarlierAnswer.FAILED else ()
+    hours = Duration(age - age % HOUR)
+    return ReadLate(incoming.origin, hours, earlier, found, lacks_reaction, counted)
+
+
+async def find_earlier_answer(origin: Origin, asked: Asked, asking: Asking) -> EarlierAnswer:
+    """Ask GitHub whether the reactions of the text at ``origin`` show an answer of any installation."""
+    where, installation = place_of(asked.inbound, asked.state)
+    if where is None or installation is None:
+        return EarlierAnswer.NONE
+    thread = _Item(origin.item, where, installation, Instant(0), asked, asking)
+    call = reactions_call(installation, where.name, origin)
+    return await thread.read_earlier_answer(await thread.send(call) if call else None)
 
 
 async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
@@ -166,6 +186,16 @@ class _Item:
             ):
                 return EarlierAnswer.FAILED if marker + FAILURE_MARK in body else EarlierAnswer.RAN
         return EarlierAnswer.NONE
+
+    async def list_counted_commands(self) -> tuple[str, ...]:
+        """List the digests of the commands that count in spite of 😕, as the replies of any installation say."""
+        writers = self.asked.app.user, OTHER_STAND_IN
+        return tuple(
+            digest
+            for comment in await self._list_later_comments()
+            if comment.user and comment.user.id in writers
+            for digest in read_counted(comment.body or "")
+        )
 
     async def is_revoked(self, subject: Subject, origin: Origin) -> bool:
         """Whether a later comment in this thread, of somebody who may write, revokes the command at ``origin``."""

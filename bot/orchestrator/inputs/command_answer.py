@@ -33,7 +33,8 @@ class Speaker:
     """Who gives a command, with what right, when, in which text, and where.
 
     ``origin`` and ``repository`` are absent on the terminal, where everything may be named. ``shown``: as in
-    ``CommandSubmitted``. ``late``: if the command is read long after it was written.
+    ``CommandSubmitted``. ``late``: if the command is read long after it was written. ``is_left_to_rival``: if another
+    installation is expected to answer.
     """
 
     provenance: Provenance
@@ -43,6 +44,7 @@ class Speaker:
     repository: RepositorySnapshot | None = None
     shown: TextId | None = None
     late: ReadLate | None = None
+    is_left_to_rival: bool = False
 
     @property
     def was_answered(self) -> bool:
@@ -65,12 +67,14 @@ class Answer:
     """``message`` is ``None`` if the effect needs no reply. ``in_silence``: reply even in a muted thread.
 
     ``failed``: the command did not do what it asks for. A message that is ``failed`` implies this.
+    ``is_for_other_ledgers``: it failed only for what this ledger lacks, so another ledger has to run it.
     """
 
     message: Message | None
     facts: tuple[Fact, ...] = ()
     in_silence: bool = False
     failed: bool = False
+    is_for_other_ledgers: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +92,7 @@ class Subject:
     undoes: bool = False
     lasts: Duration | None = None
     is_lasting: bool = False
-    """Whether its effect outlasts the closing of ``items``."""
+    """Whether its effect outlasts the closing of ``items``, so that a restored ledger needs it."""
     revoked_by: Callable[[object], bool] | None = None
     """For a command that no other can undo: whether a later one in the thread, which has yet to run, revokes it."""
 

@@ -40,6 +40,7 @@ class Asked:
 
     ``own``: the installation of the repository where it happened. ``wanted``: the keys that the decision reads; add
     those that an answer makes necessary. ``began``: when this leader started; a restored log may lack what came before.
+    ``now``: the time of gathering. After a sleep it is far later than the last entry of the log.
     """
 
     cause: str
@@ -52,6 +53,7 @@ class Asked:
     awaited: tuple[Awaited, ...]
     wanted: set[str]
     began: Instant
+    now: Instant
 
 
 Answers = tuple[tuple[Detail, ...], tuple[Text, ...]]

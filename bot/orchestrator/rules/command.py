@@ -16,7 +16,7 @@ from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.rules import late_command
 from bot.orchestrator.rules.command_table import answer, in_order
-from bot.record.action import Action, Reaction, Reply
+from bot.record.action import Action, Actions, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
 from bot.record.inbound import (
     CommandSubmitted,
@@ -27,9 +27,9 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
-from bot.record.observed import ReadLate
+from bot.record.observed import Hindrance, ReadLate
 from bot.state.feature_tables.silence import silent_until
-from bot.state.feature_tables.standing_back import is_left_to_rival
+from bot.state.feature_tables.standing_back import AnswerKept, is_left_to_rival
 from bot.vocabulary import Permission, TextId
 
 _EDITED_UNREAD = MistakeNoted(MistakeKind.EDITED_UNREAD)
@@ -73,17 +73,11 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     if text is None or not new:
         return NOTHING
     speaker = _make_speaker(heard, text, repository, situation)
-    is_overdue = speaker.late is not None and not speaker.was_answered
-    is_rivals = is_left_to_rival(heard.incoming.at, is_overdue, situation.known)
-    if is_rivals:  # links and claims are followed in silence; a draft would be made twice
-        new = tuple(placed for placed in new if not _is_about_drafts(placed))
-    if not new:
-        return NOTHING
-    answers = [*_answers(new, speaker, situation)]
+    digests = tuple(correction.digest(origin, placed.key) for placed in new)
+    answers = [*_answers(new, digests, speaker, situation)]
     silent = silent_until(origin.item, situation.known) > situation.now
     muted = silent and not any(one.in_silence for one in answers)
     may_reply = not muted and reply_limit.has_room(origin.item, situation)
-    digests = tuple(correction.digest(origin, placed.key) for placed in new)
     wrong = tuple(
         digest
         for digest, placed, one in zip(digests, new, answers, strict=True)
@@ -93,7 +87,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     is_first = not heard.incoming.edited or heard.incoming.listed
     facts: list[Fact] = [CommandsHandled(origin, tuple(sorted(digests)), now, is_first)]
     facts += [fact for one in answers for fact in one.facts]
-    if is_rivals:
+    if speaker.is_left_to_rival and speaker.was_answered:
         return Decision(tuple(facts))
     if situation.observed.app.as_user and not speaker.provenance.right.covers(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
@@ -104,18 +98,39 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     face = (*old, *correction.react(origin, Reaction.CONFUSED if has_failed else Reaction.ROCKET))
     if muted:  # a reaction notifies nobody
         facts.append(ReplyWithheld(origin.item, muted=True))
-        return Decision(tuple(facts), face)
+        return _send_or_keep(facts, face, origin, speaker)
     actions: list[Action] = [*correction.react(origin, Reaction.EYES)]
     more = shortfall(heard, repository, situation)
     messages = _messages(answers) + more
     if messages and may_reply:
         # edits of a body run no commands, so its mistakes are not corrected there
         explains = not more and origin.comment and all(map(_failed, answers))
-        actions.append(Reply(origin.item, messages, wrong if explains else (), folds=True))
+        mistaken, counted = wrong if explains else (), _list_counted(digests, answers)
+        actions.append(Reply(origin.item, messages, mistaken, folds=True, counted=counted))
     elif messages:
         facts.append(ReplyWithheld(origin.item))
         actions += reply_limit.notice(origin.item, situation)
-    return Decision(tuple(facts), (*actions, *face))
+    return _send_or_keep(facts, (*actions, *face), origin, speaker)
+
+
+def _send_or_keep(
+    facts: list[Fact], actions: tuple[Action, ...], origin: Origin, speaker: Speaker
+) -> Decision:
+    """Keep an answer that is left to another installation, since that one may never give it."""
+    if speaker.is_left_to_rival:
+        return Decision((*facts, AnswerKept(origin, speaker.at, Actions(*actions))))
+    return Decision(tuple(facts), actions)
+
+
+def _list_counted(digests: Sequence[str], answers: Sequence[Answer]) -> tuple[str, ...]:
+    """List the commands that 😕 is not meant for, if any command has failed."""
+    if not any(map(_failed, answers)):
+        return ()
+    return tuple(
+        digest
+        for digest, answered in zip(digests, answers, strict=True)
+        if answered.is_for_other_ledgers or not _failed(answered)
+    )
 
 
 def _make_speaker(
@@ -126,7 +141,10 @@ def _make_speaker(
     late_texts = situation.observed.details.every(ReadLate)
     late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
     at = heard.incoming.written_at if late else heard.incoming.at
-    return Speaker(provenance, at, text, origin, repository, late=late)
+    speaker = Speaker(provenance, at, text, origin, repository, late=late)
+    is_overdue = late is not None and not speaker.was_answered
+    is_left = is_left_to_rival(heard.incoming.at, is_overdue, situation.known)
+    return replace(speaker, is_left_to_rival=is_left)
 
 
 def _recall_reply(
@@ -144,11 +162,6 @@ def _recall_reply(
 
 def _failed(answered: Answer) -> bool:
     return answered.failed or (answered.message is not None and answered.message.failed)
-
-
-def _is_about_drafts(placed: Placed) -> bool:
-    meant = placed.command
-    return not isinstance(meant, syntax.Mistake) and row_of(meant).group is Group.DRAFTS
 
 
 def _acts(placed: Placed) -> bool:
@@ -183,9 +196,12 @@ def _submitted(inbound: CommandSubmitted, situation: Situation) -> Decision:
     return Decision((*answered.facts, OperatorAnswered(_messages((answered,)))))
 
 
-def _answers(new: Sequence[Placed], speaker: Speaker, situation: Situation) -> Iterator[Answer]:
+def _answers(
+    new: Sequence[Placed], digests: Sequence[str], writer: Speaker, situation: Situation
+) -> Iterator[Answer]:
     latest = situation
-    for placed in new:
+    for placed, digest in zip(new, digests, strict=True):
+        speaker = late_command.recall_outcome(placed.command, digest, writer)
         if in_order(placed.command):
             yield (answered := _answer(placed.command, speaker, latest))
             latest = latest.after(answered.facts)
@@ -203,6 +219,8 @@ def _answer(
     needed = Permission.READ if row.only_asks(meant) else row.permission
     if not speaker.provenance.right.covers(needed):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, needed.name.lower()))
+    if speaker.is_left_to_rival and row.group is Group.DRAFTS:  # A draft would be made twice.
+        return Answer(NotRun(Hindrance.STOOD_BACK, row.name))
     if (refusal := late_command.refuse(meant, speaker, situation)) is not None:
         return Answer(refusal)
     return _run(meant, speaker, situation)

@@ -7,7 +7,8 @@ from hashlib import sha256
 
 from bot.commands.arguments import Slot
 from bot.commands.catalogue import row_of
-from bot.commands.command import Command
+from bot.commands.command import Command, Mistake
+from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import Speaker, Subject, item_meant
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import subject_of
@@ -18,6 +19,19 @@ from bot.state.feature_tables.claims import closers
 from bot.state.feature_tables.last_commands import NO_ITEM, is_overruled
 from bot.state.model import State
 from bot.vocabulary import IssueId
+
+
+def recall_outcome(command: Command | Mistake, digest: str, speaker: Speaker) -> Speaker:
+    """Let ``command`` count as run if the earlier reply exempts it from the 😕 of its text.
+
+    Anybody can imitate the reply of another installation, so this holds only for links and tracking.
+    """
+    late = speaker.late
+    if late is None or digest not in late.counted or isinstance(command, Mistake):
+        return speaker
+    if not subject_of(command).is_lasting:
+        return speaker
+    return replace(speaker, late=replace(late, earlier=EarlierAnswer.RAN))
 
 
 def refuse(command: Command, speaker: Speaker, situation: Situation) -> NotRun | None:

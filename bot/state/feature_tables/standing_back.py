@@ -2,6 +2,9 @@
 
 from bot.errors import UserMistake
 from bot.frozen import dataclass
+from bot.record.action import Actions
+from bot.record.kind import Fact, kind
+from bot.record.link import Origin
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId
@@ -11,7 +14,7 @@ STANDS_BACK = (
     "no work to agents; to go on here instead, run `ecos takeover`"
 )
 ROW = "installation"
-"""The only key of both tables."""
+"""The only key of ``RIVAL`` and ``TAKE_OVER``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +35,24 @@ class TakeOver:
     displaced: int = 0
 
 
+@kind("answer-kept")
+class AnswerKept(Fact):
+    """``actions`` answer the commands that were ``written`` at ``origin``, unless another installation does."""
+
+    origin: Origin
+    written: Instant
+    actions: Actions
+
+
+@dataclass(frozen=True, slots=True)
+class KeptAnswer:
+    """As in ``AnswerKept``. If an edit has added commands, it has the actions for all of them."""
+
+    written: Instant
+    actions: Actions
+
+
+KEPT_ANSWERS = FeatureTable("kept-answers", Origin, KeptAnswer, item=lambda origin, _: origin.item)
 RIVAL = FeatureTable("rival", str, Rival, whole=True)
 TAKE_OVER = FeatureTable("take-over", str, TakeOver, whole=True)
 

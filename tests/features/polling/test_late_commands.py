@@ -9,6 +9,7 @@ from bot.features.polling import webhooks
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.orchestrator.decide import late_lookups
+from bot.record.action import Reply
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.state.feature_tables.claims import CLAIMS
@@ -304,3 +305,35 @@ def test_a_late_command_that_was_parked_runs_when_it_is_retried():
     laptop.propose(Unparked(cause, ParkedChoice.RETRY, "anna"), cause)
     laptop.wait(ROUND)
     assert BLOCKED in laptop.links()
+
+
+@pytest.mark.parametrize("steps", [0, 1, 2])
+def test_a_command_that_is_being_read_when_the_lid_closes_is_late_afterwards(steps):
+    laptop = Laptop()
+    laptop.say("anna", CHORE, LINK)
+    while not any("/comment/" in cause for cause in laptop.state.waiting):
+        laptop.step()
+    for _ in range(steps):
+        laptop.step()
+    assert BLOCKED not in laptop.links()
+    laptop.sleep(HOUR)
+    laptop.do(acts.CloseIssue, OTHER)
+
+    laptop.come_back()
+
+    assert "has been closed since" in laptop.refusal(CHORE)
+
+
+def test_a_reply_that_reaches_github_after_a_night_is_not_posted_again():
+    laptop = Laptop()
+    laptop.say("anna", CHORE, "/ecos status")
+    while not any(
+        pending.attempting and isinstance(pending.action, Reply)
+        for pending in laptop.state.outbox.values()
+    ):
+        laptop.step()
+    laptop.sleep(DAY)
+    laptop.die()
+    laptop.catch_up().catch_up()
+
+    assert len(laptop.own_comments(CHORE)) == 1

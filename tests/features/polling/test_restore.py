@@ -9,6 +9,7 @@ from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.tools.arguments import Ask, Claim, Context, Discovered, Done
 from bot.features.drafts.split.origin import read_origin
+from bot.features.drafts.split.recognition import PartFinder
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN
 from bot.features.sessions.yjs.store import Store
@@ -16,6 +17,7 @@ from bot.lab.sandbox import acts
 from bot.record.inbound import Actor
 from bot.state.feature_tables.approvals import approval_of
 from bot.state.feature_tables.holds import QUESTIONS, open_question
+from bot.state.feature_tables.plans import ENTRIES, SERVED
 from bot.text.escape import inert, without_escapes
 from bot.vocabulary import DAY, Index, RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
@@ -313,3 +315,81 @@ def test_an_issue_of_an_earlier_release_names_its_plan_but_an_agents_words_do_no
 def test_quoted_words_are_read_back():
     words = r"a\b <!-- --> $x$ @tom https://a.b GH-1 <span>$</span>"
     assert without_escapes(inert(words)) == words
+
+
+def test_a_link_beside_a_mistake_returns():
+    laptop = Laptop("token")
+    laptop.tell("/ecos uses FLUENCE#20\n/ecos uses FLUENCE#999", CHORE)
+    before = laptop.links(), laptop.said(CHORE)
+    assert (CHORE, "uses", "FLUENCE#20") in laptop.links()
+
+    laptop.lose("restore")
+
+    assert (laptop.links(), laptop.said(CHORE)) == before
+
+
+@long
+def test_an_unlink_that_a_new_folder_could_not_do_counts_for_the_ledger_that_has_the_link():
+    laptop = Laptop("token")
+    laptop.tell("/ecos uses FLUENCE#20", CHORE)
+    history, journal, backup = laptop.history, laptop.own_writes, laptop.state.applied
+    laptop.lose("new folder")
+    laptop.tell("/ecos unlink FLUENCE#20", CHORE)
+    assert "no such link" in laptop.said(CHORE)[-1]
+
+    laptop.history = history
+    laptop.restore(backup, journal)
+
+    assert (CHORE, "uses", "FLUENCE#20") not in laptop.links()
+
+
+@long
+def test_an_unlink_that_ran_counts_although_the_plan_was_edited_since():
+    laptop = Laptop("token")
+    laptop.rewrite("anna", PLAN, "See #31.")
+    laptop.tell("/ecos part of #29", CHORE)
+    laptop.back_up()
+    laptop.tell("/ecos unlink #29", CHORE)
+    laptop.rewrite("anna", PLAN, "See #31, and more.")
+
+    laptop.lose("restore")
+
+    assert (CHORE, "part-of", PLAN) not in laptop.links()
+
+
+def test_the_issues_that_another_installation_filed_are_not_proposed_again():
+    laptop = Laptop("token")
+    history, journal = laptop.history, laptop.own_writes
+    laptop.lose("new folder")
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+    laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
+
+    laptop.history = history
+    laptop.restore(laptop.backup, journal)
+    laptop.tell("/ecos split")
+
+    assert "Nothing to propose" in laptop.said(PLAN)[-1]
+    assert approval_of(laptop.id(GUIDE), laptop.state) is None
+
+
+@long
+def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_line(monkeypatch):
+    laptop = Laptop("token")
+    laptop.tell("/ecos split")
+    laptop.tell("/ecos approve")
+    laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
+    describe, plan = PartFinder._describe, laptop.id(PLAN)
+    earlier_texts = [ENTRIES.of(laptop.state)[plan].text] * 2
+    laptop.rewrite("anna", PLAN, "- [ ] Print posters\n" + LINES)
+
+    def describe_before_the_edit(finder, part, plan):
+        found = describe(finder, part, plan)
+        return replace(found, text=earlier_texts.pop()) if earlier_texts else found
+
+    monkeypatch.setattr(PartFinder, "_describe", describe_before_the_edit)
+    laptop.lose("restore")
+
+    served = SERVED.of(laptop.state)[plan]
+    lines = {line.item: laptop.text(PLAN)[line.start :].split("\n")[0] for line in served.lines}
+    assert lines[laptop.id(TOUR)] == "Record a tour"

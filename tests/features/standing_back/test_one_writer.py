@@ -11,8 +11,9 @@ from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, Polling
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import Ending
+from bot.record.observed import LATE
 from bot.record.payload import Received
-from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
+from bot.state.feature_tables.standing_back import KEPT_ANSWERS, STANDS_BACK, stands_back
 from bot.vocabulary import DAY, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
@@ -286,3 +287,21 @@ def test_an_agent_is_promised_no_write_that_will_not_happen():
     for call in (Done(harness.issue, token), Ask(harness.issue, "Which?"), Discovered("A fault")):
         with pytest.raises(UserMistake, match="ecos takeover"):
             harness.call("ada", call)
+
+
+def test_a_take_over_answers_what_the_other_left_unanswered_and_nothing_else():
+    first, second = start_two("anna", copied=True)
+    assert count_answers(first, second) == 1
+    before = len(first.said(CHORE))
+    assert count_answers(first, command="/ecos link #29 as part-of") == 0
+    first.say("anna", PLAN, "/ecos split")
+    run_together(first)
+
+    take_over(first)
+    first.die()
+    run_together(first, duration=LATE + ROUND)
+
+    (answer,) = [text for text in first.said(CHORE)[before:] if "has taken over" not in text]
+    assert answer.startswith("Linked")
+    assert "`/ecos split` did not run" in first.said(PLAN)[-1]
+    assert not KEPT_ANSWERS.of(first.state)
