@@ -6,6 +6,7 @@ from itertools import count
 import yaml
 
 from bot.features.sessions.yjs.store import Store
+from bot.features.standing_back.kept_answers import KeptAnswerDue
 from bot.github.own.journal import SCHEMA
 from bot.github.port import Answer
 from bot.lab.sandbox.world import World
@@ -15,6 +16,7 @@ from bot.messaging.database import Database
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.record import codec
 from bot.record.action import Reply, action_id
+from bot.record.fact import CommandsHandled
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Received
 from bot.record.policy import Agent
@@ -130,16 +132,22 @@ class Laptop(AgentHarness):
         self._life.end()
 
     def list_causes(self):
-        """Yield each comment that the log has decided on, with the cause and the ids of the replies."""
+        """Yield each decision about a comment: the comment, the cause, the ids of the replies, and when its
+        commands were judged, if they were.
+        """
         comments = {}
         for committed in self.history.read():
             payload = codec.decode(committed.entry) if committed.first else None
             if isinstance(payload, Received) and isinstance(payload.inbound, CommentWritten):
                 comments[committed.entry.key] = payload.inbound.comment.id
+            elif isinstance(payload, Received) and isinstance(payload.inbound, KeptAnswerDue):
+                comments[committed.entry.key] = payload.inbound.origin.comment
             elif isinstance(payload, Decided) and payload.cause in comments:
                 replies = [
                     action_id(payload.cause, place)
                     for place, action in enumerate(payload.actions)
                     if isinstance(action, Reply)
                 ]
-                yield comments[payload.cause], payload.cause, replies
+                ran = any(isinstance(fact, CommandsHandled) for fact in payload.facts)
+                at = payload.observed.at if ran else None
+                yield comments[payload.cause], payload.cause, replies, at

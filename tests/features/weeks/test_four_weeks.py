@@ -20,7 +20,7 @@ from bot.vocabulary import FOREVER, IssueRef
 from tests.conftest import LONG
 from tests.features.weeks.laptop import HIDDEN, PLANS
 from tests.features.weeks.people import LINKS, find_issue, is_labelled, list_faces, name_repository
-from tests.features.weeks.weeks import Weeks, format_time, play_twin
+from tests.features.weeks.weeks import SECOND, Weeks, format_time, play_twin
 
 _VARIES = re.compile(r"\d{4}\W\d\d\W\d\d(?: \d\d:\d\d UTC)?|\n*<sub>Written by.*|<!--.*?-->")
 _REFERENCE = re.compile(r"\b(app|lib|vault)(?:\\#|#35;|/issues/)(\d+)")
@@ -55,12 +55,11 @@ def collect_answers(weeks):
     """
     store = weeks.world.store
     signs = {deed.comment: set() for deed in list_commands(weeks)}
-    for installation in weeks.installations:
-        for comment, cause, replies in installation.list_causes():
-            if comment in signs:
-                draft = draft_id(cause, store.comments[comment].on)
-                proposal = action_id(report_cause(draft), 0)
-                signs[comment].update(map(reply_marker, (*replies, proposal)))
+    for comment, cause, replies, _ in weeks.causes:
+        if comment in signs:
+            draft = draft_id(cause, store.comments[comment].on)
+            proposal = action_id(report_cause(draft), 0)
+            signs[comment].update(map(reply_marker, (*replies, proposal)))
     return {
         comment: [(at, text) for at, text in weeks.line.posted if marker_of(text) in markers]
         for comment, markers in signs.items()
@@ -70,6 +69,13 @@ def collect_answers(weeks):
 def find_answer_time(weeks, deed):
     reactions = weeks.world.store.reactions_on(deed.comment)
     return min((reaction.created_at for reaction in reactions), default=FOREVER)
+
+
+def list_decision_times(weeks, deed, replies):
+    """List when the command was judged before GitHub showed its answer. The lid may close in between."""
+    shown = min([find_answer_time(weeks, deed), *(at for at, _ in replies)])
+    times = (at for comment, _, _, at in weeks.causes if comment == deed.comment and at)
+    return [at for at in times if at <= shown + SECOND]
 
 
 def has_run(weeks, deed):
@@ -96,8 +102,8 @@ def check_answers(weeks, answers):
         least = 0 if deed.what in ("claim", "release") and has_run(weeks, deed) else 1
         assert least <= len(replies) <= 1 + has_two_writers + is_proposed_anew, told
         if not has_two_writers:
-            # The lid may close between the reply and the reactions.
-            check_lateness(weeks, deed, min(times), "".join(text for _, text in replies), told)
+            decided = max(list_decision_times(weeks, deed, replies))
+            check_lateness(weeks, deed, decided, "".join(text for _, text in replies), told)
 
 
 def is_before_installation(weeks, deed):
@@ -118,7 +124,10 @@ def check_lateness(weeks, deed, answered, reply, told):
         for other in weeks.people.deeds
         if deed.at < other.at < answered
     )
-    if "did not run" in reply:
+    if "which was to answer it" in reply:  # The laptop stood back, and the other copy was off.
+        assert deed.what in ("split", "approve"), told
+        assert weeks.copied.overlaps(deed.at, deed.at), told
+    elif "did not run" in reply:
         assert is_changed or answered - deed.at >= OLDEST, told
     elif has_run(weeks, deed) and answered - deed.at > 2 * LATE:
         assert deed.what == "unlink" or not is_changed, told  # unless the plan states that link
@@ -173,7 +182,10 @@ def is_refused(weeks, deed, answers):
         return False
     reply = "".join(text for _, text in answers[deed.comment])
     answered = find_answer_time(weeks, deed)
-    is_hidden = deed.other.startswith(HIDDEN) and weeks.narrow.overlaps(answered, answered)
+    is_hidden = deed.other.startswith(HIDDEN) and "no such issue" in reply
+    if is_hidden:
+        decided = list_decision_times(weeks, deed, answers[deed.comment])
+        assert weeks.narrow.overlaps(min(decided), max(decided)), f"{deed}: {reply}"
     is_out_of_date = "did not run" in reply
     return is_out_of_date or is_hidden or is_draft_lost(weeks, deed, answered)
 

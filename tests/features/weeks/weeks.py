@@ -56,7 +56,7 @@ class Weeks:
         self.installations = [self.laptop]
         self.narrow, self.lost, self.copied = Period(), Period(), Period()
         self.has_new_folder = False
-        self.unnoticed, self.starts, self.diary = [], [], []
+        self.unnoticed, self.starts, self.diary, self.causes = [], [], [], []
 
     def play(self):
         dice = self.dice
@@ -75,6 +75,7 @@ class Weeks:
         self._stay_away(START + DAYS * DAY)
         self._wake()
         self.settle()
+        self.causes = [cause for each in self.installations for cause in each.list_causes()]
         return self
 
     def settle(self):
@@ -217,12 +218,17 @@ class Weeks:
         return len(self.world.store.comments) + len(self.world.store.reactions)
 
     def _remove_second(self):
-        """Nora waits for its last answers, switches it off, and does what the log of her laptop says."""
+        """Nora waits for its last answers, switches it off, and does what the log of her laptop says.
+
+        She notices that log only after the next thing that somebody does.
+        """
         self._run(SETTLING)
         self._second.shut_down()
         self._second, self.copied.end = None, self.now
         self._end_unnoticed()
         if stands_back(self.laptop.state):
+            self.people.do_something(self.now)
+            self._run(15 * SECOND)
             self._note("takeover")
             take_over(self.laptop)
             self._run(5 * SECOND)
