@@ -33,7 +33,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.log_text import LogDescription, who
-from bot.record.fact import OperatorAnswered
+from bot.record.fact import GONE, OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, LinkVouched, Origin, Provenance
@@ -124,9 +124,10 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
     records, between = situation.known.links, _between(ends, situation)
     source, target = reversed(ends) if command.inverse else ends
     ordered = Link(source, Relation.DEPENDS_ON, target)
-    if command.relation in (None, Relation.DEPENDS_ON) and is_only_ordered(
-        ordered, speaker, situation.known
-    ):
+    # An unlink that failed at its time says nothing about an order that the plan may have got since.
+    has_failed = speaker.late is not None and bool(speaker.late.counted)
+    may_overrule = command.relation in (None, Relation.DEPENDS_ON) and not has_failed
+    if may_overrule and is_only_ordered(ordered, speaker, situation.known):
         return Answer(OverrulingConfirmed(ordered), (OrderOverruled(ordered, speaker.provenance),))
     if not between:
         unknown = MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink")
@@ -190,7 +191,7 @@ def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> 
     for origin in {proof.origin for link in links for proof in state.links[link].live}:
         if origin.comment:
             statement = state.statements.get(origin)
-            if statement is not None and speaker.is_before(statement.at):
+            if statement is not None and statement.at != GONE and speaker.is_before(statement.at):
                 return True
         elif Change(origin.item, Hindrance.EDITED) in speaker.late.changes:
             return True

@@ -9,7 +9,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.standing_back import KEPT_ANSWERS, RIVAL, TAKE_OVER
 
 STANDING_BACK = Feature(
-    folds=(*FOLDS, *kept_answers.FOLDS),
+    folds=(*FOLDS, kept_answers.FOLD),
     tables=(RIVAL, TAKE_OVER, KEPT_ANSWERS),
     wordings=(WORDING,),
     sentences=(*SENTENCES, *kept_answers.SENTENCES),

@@ -1,34 +1,38 @@
 """After a take-over, gives the answers that were left to the other installation and that it never gave."""
 
-from bot.orchestrator.decide.late_lookups import find_earlier_answer
+from collections.abc import Iterator
+
+from bot.orchestrator.decide.late_lookups import look_for_answer
+from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.action import Actions
+from bot.record.action import Action, React, Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Origin
 from bot.record.observed import LATE, EarlierAnswer, ReadLate
 from bot.record.payload import Received
-from bot.state.feature_tables.standing_back import KEPT_ANSWERS, AnswerKept, KeptAnswer, stands_back
+from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.standing_back import KEPT_ANSWERS, KeptAnswer, stands_back
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.vocabulary import Duration, Index, Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId
 
 
 @kind("kept-answer-due")
 class KeptAnswerDue(FeatureInbound):
-    """The other installation has had time enough to answer the text at ``origin``."""
+    """The other installation has had time enough to give the answer that is kept for ``cause``."""
 
     item: IssueId
-    origin: Origin
+    cause: str
 
 
 @kind("kept-answer-ended")
 class KeptAnswerEnded(Fact):
-    origin: Origin
+    cause: str
 
 
 class KeptAnswerWorker(FeatureWorker):
@@ -36,61 +40,78 @@ class KeptAnswerWorker(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(KEPT_ANSWERS.of)
-        context.watch(stands_back, changed)
-        offered: set[tuple[Instant, Origin]] = set()
+        changed = context.watch(lambda state: state.applied if _list_due(state) else None)
+        offered: set[str] = set()
         while True:
-            waiting = {(kept.written, origin) for origin, kept in self._list_kept()}
-            if not waiting - offered:
+            due = [answer for answer in _list_due(context.state) if answer[1] not in offered]
+            if not due:
                 await changed.wait()
                 continue
-            written, origin = min(waiting - offered)
-            if context.now < written + LATE:
-                await changed.wait(Instant(written + LATE))
+            decided, cause, item = min(due)
+            ripe_at = Instant(recorded_at(context.history, decided) + LATE)
+            if context.now < ripe_at:
+                await changed.wait(ripe_at)
                 continue
-            cause = f"kept-answer:{context.state.applied}"
-            await context.propose(Received(KeptAnswerDue(origin.item, origin)), cause)
-            await context.decided(cause)
-            if not stands_back(context.state):
-                offered.add((written, origin))
-
-    def _list_kept(self) -> list[tuple[Origin, KeptAnswer]]:
-        state = self._context.state
-        return [] if stands_back(state) else [*KEPT_ANSWERS.of(state).items()]
+            offer = f"kept-answer:{context.state.applied}"
+            await context.propose(Received(KeptAnswerDue(item, cause)), offer)
+            await context.decided(offer)
+            if _may_answer(item, context.state):
+                offered.add(cause)
 
 
-async def _ask_for_reactions(asked: Asked, asking: Asking) -> Answers:
+def _may_answer(item: IssueId, state: State) -> bool:
+    return not stands_back(state) and not state.is_out_of_reach(item.repo)
+
+
+def _list_due(state: State) -> list[tuple[Index, str, IssueId]]:
+    if stands_back(state):
+        return []
+    return [
+        (kept.decided, cause, kept.origin.item)
+        for cause, kept in KEPT_ANSWERS.of(state).items()
+        if _may_answer(kept.origin.item, state)
+    ]
+
+
+async def _look_for_rivals_answer(asked: Asked, asking: Asking) -> Answers:
     if not isinstance(asked.inbound, KeptAnswerDue):
         return (), ()
-    origin = asked.inbound.origin
-    return (ReadLate(origin, Duration(0), await find_earlier_answer(origin, asked, asking)),), ()
+    kept = KEPT_ANSWERS.of(asked.state).get(asked.inbound.cause)
+    seen = await look_for_answer(kept, asked, asking) if kept else None
+    return (seen,) if seen else (), ()
 
 
 def give_kept_answer(inbound: Inbound, situation: Situation) -> Decision:
-    if not isinstance(inbound, KeptAnswerDue) or stands_back(situation.known):
+    if not isinstance(inbound, KeptAnswerDue) or not _may_answer(inbound.item, situation.known):
         return NOTHING
-    kept = KEPT_ANSWERS.of(situation.known).get(inbound.origin)
-    seen = situation.observed.details.get(ReadLate)
-    if kept is None or seen is None:
+    kept = KEPT_ANSWERS.of(situation.known).get(inbound.cause)
+    if kept is None:
         return NOTHING
-    actions = tuple(kept.actions) if seen.earlier is EarlierAnswer.NONE else ()
-    return Decision((KeptAnswerEnded(inbound.origin),), actions)
+    return Decision((KeptAnswerEnded(inbound.cause),), tuple(_list_missing(kept, situation)))
 
 
-def _keep_answer(branch: State, fact: AnswerKept, index: Index, now: Instant) -> None:
-    earlier = KEPT_ANSWERS.of(branch).get(fact.origin)
-    actions = Actions(*earlier.actions, *fact.actions) if earlier else fact.actions
-    KEPT_ANSWERS.put(branch, fact.origin, KeptAnswer(fact.written, actions), index)
+def _list_missing(kept: KeptAnswer, situation: Situation) -> Iterator[Action]:
+    """List the actions that GitHub lacks. A thread that is muted or has had its replies gets none."""
+    seen, item = situation.observed.details.get(ReadLate), kept.origin.item
+    if seen is None or (seen.earlier is not EarlierAnswer.NONE and not seen.lacks_reaction):
+        return
+    is_muted = silent_until(item, situation.known) > situation.now
+    may_reply = not is_muted and reply_limit.has_room(item, situation)
+    for action in kept.actions:
+        if seen.lacks_reaction and not isinstance(action, React):
+            continue
+        if may_reply or not isinstance(action, Reply):
+            yield action
 
 
 def _drop_answer(branch: State, fact: KeptAnswerEnded, index: Index, now: Instant) -> None:
-    KEPT_ANSWERS.drop(branch, fact.origin, index)
+    if fact.cause in KEPT_ANSWERS.of(branch):
+        KEPT_ANSWERS.drop(branch, fact.cause, index)
 
 
-NEEDS = Needs(lambda *_: (), ask=_ask_for_reactions)
-FOLDS = (Fold(AnswerKept, _keep_answer), Fold(KeptAnswerEnded, _drop_answer))
+NEEDS = Needs(lambda *_: (), ask=_look_for_rivals_answer)
+FOLD = Fold(KeptAnswerEnded, _drop_answer)
 SENTENCES = (
-    LogDescription(AnswerKept, lambda *_: "the answer is left to another installation"),
     LogDescription(
         KeptAnswerDue,
         lambda due, log: f"another installation was to answer a command in {log.item(due.item)}",

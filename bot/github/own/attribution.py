@@ -16,6 +16,7 @@ from bot.github.own.lookout import Lookout, Sighting
 from bot.github.own.seal import SIGN, seal_in
 from bot.github.own.writer_mark import WRITER_SIGN, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import Reaction
+from bot.github.writes.marker import remove_counted
 from bot.record.observed import OTHER_STAND_IN, STAND_IN
 from bot.text.section import without_sections
 from bot.vocabulary import Instant, IssueRef, UserId
@@ -142,7 +143,10 @@ class Attribution:
             case Writer.PERSON:
                 return {}
             case Writer.ANOTHER:
-                return {"user": ANOTHER}
+                if self.authorship.writes_as(text.by):
+                    return {"user": ANOTHER}
+                # Anybody can make such a seal, and only this account says which commands count.
+                return {"user": ANOTHER, "body": remove_counted(shown["body"])}
             case Writer.ECOS:
                 if self.user is None and text.comment:
                     self.inherited[text.places[-1]] = text.created

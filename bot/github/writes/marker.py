@@ -38,6 +38,11 @@ def read_counted(body: str) -> list[str]:
     return found[1].split() if found else []
 
 
+def remove_counted(body: str) -> str:
+    """Blank the mark out. Deleting it could join the text around it to a new one."""
+    return _COUNTED.sub("<!-- -->", body)
+
+
 def kept_marker(aspect: str, text: str) -> str:
     return f"<!-- ecos:{aspect} v1 {digest(text)} -->"
 

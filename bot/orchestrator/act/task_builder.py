@@ -24,8 +24,7 @@ from bot.record.action import (
 from bot.record.message import Message
 from bot.state.feature_tables.adoption import has_left
 from bot.state.feature_tables.silence import silent_until
-from bot.state.feature_tables.standing_back import find_take_over, stands_back
-from bot.state.model import State
+from bot.state.feature_tables.standing_back import is_left_to_rival
 from bot.state.pending import Pending, is_ahead
 from bot.vocabulary import HOUR, Instant, UserId
 from bot.work.changes import setting
@@ -48,7 +47,7 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
         return "its repository is gone"
     if repository.installation is None:
         return "ecos is not installed in its repository"
-    if stands_back(state) or _was_left_to_rival(pending, state):
+    if is_left_to_rival(pending, state):
         return LEFT_TO_RIVAL
     return Task(
         action,
@@ -62,12 +61,6 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
         tries=_tries(pending, context, state.let_in(repository.installation)),
         timeouts=context.limits.timeouts,
     )
-
-
-def _was_left_to_rival(pending: Pending, state: State) -> bool:
-    """Whether it is from before a take-over, and would repeat what the other installation did."""
-    is_older = pending.place[0] < find_take_over(state).index
-    return is_older and not isinstance(pending.action, Desired)
 
 
 def rested(action: Action, context: Context) -> Instant:

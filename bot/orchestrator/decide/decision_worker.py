@@ -7,7 +7,7 @@ cause: only an entry that is in the log may stop the replica.
 
 from collections import deque
 from collections.abc import Callable, Hashable
-from typing import Protocol
+from typing import Protocol, TypeGuard
 
 from bot.errors import Outage
 from bot.frozen import dataclass, field
@@ -31,9 +31,10 @@ from bot.record.inbound import CommentWritten, Inbound
 from bot.record.listed import PageListed
 from bot.record.observed import LATE
 from bot.record.payload import Decided, Parked
+from bot.state.feature_tables.standing_back import find_take_over
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.pending import Waiting
+from bot.state.pending import CLOCKS_DIFFER, Waiting
 from bot.state.slice import reads, slice_of
 from bot.vocabulary import Duration, InstallationId, Instant, RepoId
 
@@ -147,14 +148,27 @@ class DecisionWorker:
             self._lanes[lane] = deque((cause,))
             self._context.scheduler.start(self._in_order(lane))
 
+    def _has_commands(self, inbound: Inbound) -> TypeGuard[CommentWritten]:
+        """Tell without parsing whether ``inbound`` is a comment that may have commands."""
+        if not isinstance(inbound, CommentWritten) or inbound.comment.body is None:
+            return False
+        words = self._context.words(inbound.comment.body) or ""
+        return not inbound.imported and "/ecos" in words.casefold()
+
+    def _compute_rivals_time(self, inbound: Inbound) -> Duration:
+        """Return how long the other installation may still answer a command from just before a take-over."""
+        context = self._context
+        took_over = find_take_over(context.state).at
+        if not (took_over and self._has_commands(inbound)):
+            return Duration(0)
+        written = inbound.comment.updated_at
+        left = written + LATE + CLOCKS_DIFFER - context.now if written < took_over else 0
+        return Duration(left)
+
     def _order_late_command(self, cause: str) -> None:
         """A command may build on one in another thread. In a backlog, no time lies between them."""
         context, inbound = self._context, self._context.inbounds[cause]
-        if not isinstance(inbound, CommentWritten) or inbound.comment.body is None:
-            return
-        if inbound.imported or context.now - inbound.comment.updated_at < LATE:
-            return
-        if "/ecos" not in (context.words(inbound.comment.body) or "").casefold():
+        if not self._has_commands(inbound) or context.now - inbound.comment.updated_at < LATE:
             return
         repo = inbound.item.id.repo
         ended = Signal(context.scheduler)
@@ -208,6 +222,8 @@ class DecisionWorker:
         source = source_of(work.inbound)
         if source and source.repository and context.state.is_out_of_reach(source.repository.id):
             return OUT_OF_REACH_PAUSE
+        if (pause := self._compute_rivals_time(work.inbound)) > 0:
+            return pause
         began = context.now
         try:
             gathered = await gather(cause, work.inbound, self._around, work, work.targets)

@@ -12,6 +12,7 @@ from bot.commands.command import Command
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json
+from bot.github.comment import comment_call, read_comment
 from bot.github.objects import GHOST, Account, Pull, actor, instant, parse
 from bot.github.port import Call, Outcome
 from bot.github.reconcile import date_of
@@ -37,6 +38,7 @@ from bot.record.observed import (
     PermissionSeen,
     ReadLate,
 )
+from bot.state.feature_tables.standing_back import KeptAnswer
 from bot.state.visibility import may_know
 from bot.vocabulary import (
     HOUR,
@@ -98,19 +100,31 @@ async def _look_up_text(
     if age < LATE and earlier is EarlierAnswer.NONE:
         return None
     found = await _find_changes(heard, thread) if has_rights else ()
-    counted = await thread.list_counted_commands() if earlier is EarlierAnswer.FAILED else ()
+    replies = await thread.list_replies() if earlier is EarlierAnswer.FAILED else []
+    counted = tuple(digest for reply in replies for digest in read_counted(reply))
     hours = Duration(age - age % HOUR)
     return ReadLate(incoming.origin, hours, earlier, found, lacks_reaction, counted)
 
 
-async def find_earlier_answer(origin: Origin, asked: Asked, asking: Asking) -> EarlierAnswer:
-    """Ask GitHub whether the reactions of the text at ``origin`` show an answer of any installation."""
+async def look_for_answer(kept: KeptAnswer, asked: Asked, asking: Asking) -> ReadLate | None:
+    """Ask GitHub what any installation has given of the answer ``kept``. Return ``None`` if its command is gone."""
     where, installation = place_of(asked.inbound, asked.state)
     if where is None or installation is None:
-        return EarlierAnswer.NONE
+        return None
+    origin = kept.origin
     thread = _Item(origin.item, where, installation, Instant(0), asked, asking)
+    if origin.comment:
+        shown = await thread.send(comment_call(installation, where.name, origin))
+        if read_comment(shown) is None:
+            return None
     call = reactions_call(installation, where.name, origin)
-    return await thread.read_earlier_answer(await thread.send(call) if call else None)
+    earlier = await thread.read_earlier_answer(await thread.send(call) if call else None)
+    if earlier is not EarlierAnswer.NONE:
+        return ReadLate(origin, Duration(0), earlier)
+    markers = {marker_of(reply) for reply in await thread.list_replies()}
+    if markers.isdisjoint(map(reply_marker, kept.replies)):
+        return ReadLate(origin, Duration(0))
+    return ReadLate(origin, Duration(0), EarlierAnswer.RAN, lacks_reaction=True)
 
 
 async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
@@ -187,15 +201,15 @@ class _Item:
                 return EarlierAnswer.FAILED if marker + FAILURE_MARK in body else EarlierAnswer.RAN
         return EarlierAnswer.NONE
 
-    async def list_counted_commands(self) -> tuple[str, ...]:
-        """List the digests of the commands that count in spite of 😕, as the replies of any installation say."""
+    async def list_replies(self) -> list[str]:
+        """List the later comments of this installation and of any other."""
         writers = self.asked.app.user, OTHER_STAND_IN
-        return tuple(
-            digest
-            for comment in await self._list_later_comments()
+        comments = await self._list_later_comments()
+        return [
+            comment.body or ""
+            for comment in comments
             if comment.user and comment.user.id in writers
-            for digest in read_counted(comment.body or "")
-        )
+        ]
 
     async def is_revoked(self, subject: Subject, origin: Origin) -> bool:
         """Whether a later comment in this thread, of somebody who may write, revokes the command at ``origin``."""

@@ -33,8 +33,7 @@ class Speaker:
     """Who gives a command, with what right, when, in which text, and where.
 
     ``origin`` and ``repository`` are absent on the terminal, where everything may be named. ``shown``: as in
-    ``CommandSubmitted``. ``late``: if the command is read long after it was written. ``is_left_to_rival``: if another
-    installation is expected to answer.
+    ``CommandSubmitted``. ``late``: if the command is read long after it was written.
     """
 
     provenance: Provenance
@@ -44,7 +43,6 @@ class Speaker:
     repository: RepositorySnapshot | None = None
     shown: TextId | None = None
     late: ReadLate | None = None
-    is_left_to_rival: bool = False
 
     @property
     def was_answered(self) -> bool:

@@ -16,7 +16,7 @@ from bot.orchestrator.inputs.situation import ReadText, Situation
 from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.rules import late_command
 from bot.orchestrator.rules.command_table import answer, in_order
-from bot.record.action import Action, Actions, Reaction, Reply
+from bot.record.action import Action, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
 from bot.record.inbound import (
     CommandSubmitted,
@@ -29,7 +29,7 @@ from bot.record.link import Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
 from bot.record.observed import Hindrance, ReadLate
 from bot.state.feature_tables.silence import silent_until
-from bot.state.feature_tables.standing_back import AnswerKept, is_left_to_rival
+from bot.state.feature_tables.standing_back import stands_back
 from bot.vocabulary import Permission, TextId
 
 _EDITED_UNREAD = MistakeNoted(MistakeKind.EDITED_UNREAD)
@@ -87,8 +87,6 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     is_first = not heard.incoming.edited or heard.incoming.listed
     facts: list[Fact] = [CommandsHandled(origin, tuple(sorted(digests)), now, is_first)]
     facts += [fact for one in answers for fact in one.facts]
-    if speaker.is_left_to_rival and speaker.was_answered:
-        return Decision(tuple(facts))
     if situation.observed.app.as_user and not speaker.provenance.right.covers(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
     if speaker.was_answered:
@@ -98,7 +96,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     face = (*old, *correction.react(origin, Reaction.CONFUSED if has_failed else Reaction.ROCKET))
     if muted:  # a reaction notifies nobody
         facts.append(ReplyWithheld(origin.item, muted=True))
-        return _send_or_keep(facts, face, origin, speaker)
+        return Decision(tuple(facts), face)
     actions: list[Action] = [*correction.react(origin, Reaction.EYES)]
     more = shortfall(heard, repository, situation)
     messages = _messages(answers) + more
@@ -110,16 +108,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     elif messages:
         facts.append(ReplyWithheld(origin.item))
         actions += reply_limit.notice(origin.item, situation)
-    return _send_or_keep(facts, (*actions, *face), origin, speaker)
-
-
-def _send_or_keep(
-    facts: list[Fact], actions: tuple[Action, ...], origin: Origin, speaker: Speaker
-) -> Decision:
-    """Keep an answer that is left to another installation, since that one may never give it."""
-    if speaker.is_left_to_rival:
-        return Decision((*facts, AnswerKept(origin, speaker.at, Actions(*actions))))
-    return Decision(tuple(facts), actions)
+    return Decision(tuple(facts), (*actions, *face))
 
 
 def _list_counted(digests: Sequence[str], answers: Sequence[Answer]) -> tuple[str, ...]:
@@ -141,10 +130,7 @@ def _make_speaker(
     late_texts = situation.observed.details.every(ReadLate)
     late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
     at = heard.incoming.written_at if late else heard.incoming.at
-    speaker = Speaker(provenance, at, text, origin, repository, late=late)
-    is_overdue = late is not None and not speaker.was_answered
-    is_left = is_left_to_rival(heard.incoming.at, is_overdue, situation.known)
-    return replace(speaker, is_left_to_rival=is_left)
+    return Speaker(provenance, at, text, origin, repository, late=late)
 
 
 def _recall_reply(
@@ -219,7 +205,8 @@ def _answer(
     needed = Permission.READ if row.only_asks(meant) else row.permission
     if not speaker.provenance.right.covers(needed):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, needed.name.lower()))
-    if speaker.is_left_to_rival and row.group is Group.DRAFTS:  # A draft would be made twice.
+    is_left_to_rival = speaker.origin is not None and stands_back(situation.known)
+    if is_left_to_rival and row.group is Group.DRAFTS:  # A draft would be made twice.
         return Answer(NotRun(Hindrance.STOOD_BACK, row.name))
     if (refusal := late_command.refuse(meant, speaker, situation)) is not None:
         return Answer(refusal)

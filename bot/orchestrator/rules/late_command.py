@@ -24,7 +24,7 @@ from bot.vocabulary import IssueId
 def recall_outcome(command: Command | Mistake, digest: str, speaker: Speaker) -> Speaker:
     """Let ``command`` count as run if the earlier reply exempts it from the 😕 of its text.
 
-    Anybody can imitate the reply of another installation, so this holds only for links and tracking.
+    A reply of another installation cannot be verified, so this holds only for links and tracking.
     """
     late = speaker.late
     if late is None or digest not in late.counted or isinstance(command, Mistake):

@@ -2,12 +2,12 @@
 
 from bot.errors import UserMistake
 from bot.frozen import dataclass
-from bot.record.action import Actions
-from bot.record.kind import Fact, kind
+from bot.record.action import ActionId, Actions, Desired, React, Reaction, Reply
 from bot.record.link import Origin
 from bot.state.model import State
+from bot.state.pending import Pending
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId
+from bot.vocabulary import CommentId, Index, Instant, IssueId
 
 STANDS_BACK = (
     "another installation of ecos writes with the same account, so this one writes nothing on GitHub and gives "
@@ -35,24 +35,21 @@ class TakeOver:
     displaced: int = 0
 
 
-@kind("answer-kept")
-class AnswerKept(Fact):
-    """``actions`` answer the commands that were ``written`` at ``origin``, unless another installation does."""
-
-    origin: Origin
-    written: Instant
-    actions: Actions
-
-
 @dataclass(frozen=True, slots=True)
 class KeptAnswer:
-    """As in ``AnswerKept``. If an edit has added commands, it has the actions for all of them."""
+    """What was left undone of the answer to the commands at ``origin``, which entry ``decided`` has decided.
 
-    written: Instant
+    ``replies``: the ids of its replies. Another installation that polls gives its own the same ids.
+    """
+
+    origin: Origin
+    decided: Index
     actions: Actions
+    replies: tuple[ActionId, ...]
 
 
-KEPT_ANSWERS = FeatureTable("kept-answers", Origin, KeptAnswer, item=lambda origin, _: origin.item)
+KEPT_ANSWERS = FeatureTable("kept-answers", str, KeptAnswer, item=lambda _, kept: kept.origin.item)
+"""By the cause of the decision."""
 RIVAL = FeatureTable("rival", str, Rival, whole=True)
 TAKE_OVER = FeatureTable("take-over", str, TakeOver, whole=True)
 
@@ -76,9 +73,36 @@ def find_take_over(state: State) -> TakeOver:
     return TAKE_OVER.of(state).get(ROW) or TakeOver(Instant(0), Index(0))
 
 
-def is_left_to_rival(written: Instant, is_overdue: bool, state: State) -> bool:
-    """Tell whether another installation answers what was ``written`` then.
+def is_left_to_rival(pending: Pending, state: State) -> bool:
+    """Tell whether ``pending`` would repeat what another installation does, or did before a take-over."""
+    is_older = pending.place[0] < find_take_over(state).index
+    return stands_back(state) or (is_older and not isinstance(pending.action, Desired))
 
-    ``is_overdue``: GitHub shows no answer, although a running installation would have given one by now.
-    """
-    return stands_back(state) or (written < find_take_over(state).at and not is_overdue)
+
+def keep_answer(branch: State, action: ActionId, index: Index) -> None:
+    """Keep ``action`` if it is left to another installation and answers a command: that one may never answer."""
+    pending = branch.outbox[action]
+    is_done = pending.settle_at is not None
+    if is_done or isinstance(pending.action, Desired) or not is_left_to_rival(pending, branch):
+        return
+    if pending.cause not in KEPT_ANSWERS.of(branch):
+        answer = _collect_answer(pending.cause, branch)
+        if answer is not None:
+            KEPT_ANSWERS.put(branch, pending.cause, answer, index)
+
+
+def _collect_answer(cause: str, state: State) -> KeptAnswer | None:
+    """Collect the waiting actions of ``cause``, if its 🚀 or 😕 is among them."""
+    waiting = sorted(
+        (pending.place, action, pending.action)
+        for action, pending in state.outbox.items()
+        if pending.cause == cause and pending.settle_at is None
+        if not isinstance(pending.action, Desired)
+    )
+    actions = Actions(*(action for _, _, action in waiting))
+    replies = tuple(name for _, name, action in waiting if isinstance(action, Reply))
+    for (decided, _), _, action in waiting:
+        if isinstance(action, React) and action.reaction is not Reaction.EYES:
+            origin = Origin(action.item, action.comment or CommentId(0))
+            return KeptAnswer(origin, decided, actions, replies)
+    return None

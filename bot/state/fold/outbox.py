@@ -20,6 +20,7 @@ from bot.record.action import (
 from bot.record.message import LimitReached
 from bot.record.payload import Attempting, Done, Failed, Settled
 from bot.state import graph
+from bot.state.feature_tables.standing_back import keep_answer
 from bot.state.fold import refusals
 from bot.state.fold.receipts import receipts
 from bot.state.kept import kept
@@ -144,6 +145,7 @@ def fail(branch: State, failed: Failed, index: Index, now: Instant) -> None:
             refusals.keep(branch, pending.action, failed.refused)
             for row in receipts(pending.action):
                 row.refused(branch, pending.action, failed.reason, index)
+        keep_answer(branch, failed.action, index)
         _drop(branch, failed.action)
         return
     since = now if pending.since is None else pending.since

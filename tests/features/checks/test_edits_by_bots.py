@@ -123,3 +123,15 @@ def test_the_dependency_stays_if_webhooks_come_out_of_order(first, deeds):
     harness.deliver_in_reverse()
 
     assert harness.links() == {DEPENDENCY}
+
+
+def test_a_late_unlink_removes_a_dependency_whose_comment_a_bot_has_deleted():
+    harness = open_pull(PollingHarness().restart(None, None), "")
+    comment = harness.say("anna", PULL, WAITS)
+    settle(harness).act(acts.DeleteComment("renobot", comment))
+    assert settle(harness).links() == {DEPENDENCY}
+
+    harness.restart(None).say("anna", PULL, "/ecos unlink FLUENCE#20")
+    harness.sleep(HOUR)
+
+    assert harness.catch_up().catch_up().links() == set()

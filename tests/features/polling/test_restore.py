@@ -12,7 +12,10 @@ from bot.features.drafts.split.origin import read_origin
 from bot.features.drafts.split.recognition import PartFinder
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN
+from bot.features.links.order import OVERRULED
 from bot.features.sessions.yjs.store import Store
+from bot.github.own.seal import sealed
+from bot.github.writes.marker import reply_marker, write_counted
 from bot.lab.sandbox import acts
 from bot.record.inbound import Actor
 from bot.state.feature_tables.approvals import approval_of
@@ -393,3 +396,31 @@ def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_
     served = SERVED.of(laptop.state)[plan]
     lines = {line.item: laptop.text(PLAN)[line.start :].split("\n")[0] for line in served.lines}
     assert lines[laptop.id(TOUR)] == "Record a tour"
+
+
+def test_a_stranger_cannot_make_a_refused_command_count():
+    laptop = Laptop("token")
+    laptop.tell("/ecos depends on FLUENCE#20", CHORE)
+    laptop.back_up()
+    laptop.say("anna", CHORE, "/ecos unlink FLUENCE#20")
+    laptop.sleep(15 * DAY)
+    laptop.catch_up().catch_up()
+    (refused,) = laptop.state.mistaken[laptop.id(CHORE)]
+    imitation = f"Done.\n\n{reply_marker('aa')}{write_counted(refused.commands)}"
+    laptop.tell(sealed(imitation, "", b"any key", laptop.now, "any place"), CHORE, by="stranger")
+
+    laptop.lose("restore")
+
+    assert (CHORE, "depends-on", "FLUENCE#20") in laptop.links()
+
+
+@long
+def test_an_unlink_that_failed_does_not_overrule_a_later_order():
+    laptop = Laptop("token")
+    laptop.tell("/ecos unlink WAZAA#31", "FLUENCE#20")
+    laptop.rewrite("anna", PLAN, "- [ ] FLUENCE#20\n- [ ] #31\n\n## Order\n#31 → FLUENCE#20\n")
+    laptop.tell("/ecos track")
+
+    laptop.lose("restore")
+
+    assert not OVERRULED.of(laptop.state)

@@ -8,13 +8,14 @@ from bot.features.claims.tools.arguments import Ask, Claim, Discovered, Done
 from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import write_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
+from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, Polling
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import Ending
 from bot.record.observed import LATE
 from bot.record.payload import Received
 from bot.state.feature_tables.standing_back import KEPT_ANSWERS, STANDS_BACK, stands_back
-from bot.vocabulary import DAY, RepoName
+from bot.vocabulary import DAY, HOUR, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.runs.crew import RunHarness
@@ -305,3 +306,58 @@ def test_a_take_over_answers_what_the_other_left_unanswered_and_nothing_else():
     assert answer.startswith("Linked")
     assert "`/ecos split` did not run" in first.said(PLAN)[-1]
     assert not KEPT_ANSWERS.of(first.state)
+
+
+def take_over_and_list_answers(installation, where=CHORE):
+    before = len(installation.said(where))
+    take_over(installation)
+    run_together(installation, duration=LATE + ROUND)
+    return [text for text in installation.said(where)[before:] if "has taken over" not in text]
+
+
+@long
+def test_a_take_over_answers_a_command_that_was_decided_before_the_other_was_noticed():
+    first = PollingHarness("anna")
+    second = Installation(first, copied=True)
+    run_together(second)
+    second.say("anna", "FLUENCE#20", "/ecos status")
+    run_together(second)
+    second.say("anna", CHORE, "/ecos status")
+    first.now = second.now + HOUR
+    run_together(first)
+
+    assert len(take_over_and_list_answers(first)) == 1
+
+
+@long
+def test_a_take_over_also_does_what_a_kept_answer_announces():
+    first, _ = start_two("anna", copied=True)
+    count_answers(first, command="/ecos claim")
+    count_answers(first, command="/ecos done")
+
+    take_over_and_list_answers(first)
+
+    assert not first.world.store.issues[first.id(CHORE)].open
+
+
+@long
+def test_a_take_over_does_not_answer_a_deleted_command_again():
+    first, second = start_two("anna", copied=True)
+    command = first.say("anna", CHORE, "/ecos link #29 as part-of")
+    run_together(first, second)
+    first.act(acts.DeleteComment("anna", command))
+
+    assert take_over_and_list_answers(first) == []
+
+
+@long
+def test_a_take_over_does_not_repeat_a_reply_whose_reaction_never_came():
+    first, second = start_two("anna", copied=True)
+    before = len(first.said(CHORE))
+    first.say("anna", CHORE, "/ecos link #29 as part-of")
+    while len(second.said(CHORE)) == before:
+        second.step()
+    first.now = second.now
+    run_together(first)
+
+    assert take_over_and_list_answers(first) == []

@@ -141,7 +141,7 @@ class Laptop(AgentHarness):
             if isinstance(payload, Received) and isinstance(payload.inbound, CommentWritten):
                 comments[committed.entry.key] = payload.inbound.comment.id
             elif isinstance(payload, Received) and isinstance(payload.inbound, KeptAnswerDue):
-                comments[committed.entry.key] = payload.inbound.origin.comment
+                comments[committed.entry.key] = comments.get(payload.inbound.cause)
             elif isinstance(payload, Decided) and payload.cause in comments:
                 replies = [
                     action_id(payload.cause, place)
