@@ -2,8 +2,9 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 
 from bot.text.entries import Node
 from bot.text.mentions import Mention, read_reference
@@ -18,13 +19,14 @@ NAME = re.compile(
     rf"""(?<![\w\#.])(?:
         (?P<item>(?=[\w\#]){_ITEM})
       | (?P<kind>(?i:{PHASES}|{_STEPS}))s?[ ]?(?P<nth>{_NUMBER}|(?<=[ ])(?:[IVX]{{1,4}}|[A-Z]))
-      | (?P<code>[A-Z]{{1,6}}-?{_NUMBER})
+      | (?P<code>(?:[A-Z]{{2,8}}-[A-Z][A-Z0-9]{{0,7}}-|[A-Z]{{1,6}}-?){_NUMBER})
       | (?P<bare>{_NUMBER}|[A-Z])
     )(?!\w|\.[0-9])""",
     re.VERBOSE,
 )
 _JOINT = re.compile(r"(?: ?\([^()]{1,60}\))?[ ,&+/|∥‖]*(?:(?:and|et) )?")
 _RANGE = re.compile(r" ?(?:[-–…]|\.\.\.?|to|a) ?")
+_USUAL_ID = re.compile(r"T-?[0-9]{2,4}")
 _BEFORE_LABEL = re.compile(rf"[^\w#]*(?:{_ITEM}\W+)?")
 _AFTER_BARE_LABEL = re.compile(r"[.):]| [—–-]|$")
 _NO_WORDS = re.compile(rf"(?<![\w./-]){_ITEM}|[^\w#]")
@@ -67,6 +69,11 @@ def _to_label(name: re.Match[str]) -> Label:
     kind = (name["kind"] or "").lower()
     number = name["nth"] or name["code"] or name["bare"]
     return "" if re.fullmatch(_STEPS, kind) else kind, number
+
+
+def _read_series(label: Label) -> Label:
+    """Read what the labels of one series share: ``T001`` and ``T14`` give the same."""
+    return label[0], re.sub(r"[0-9]+[a-z]?", "0", label[1])
 
 
 def _fold_title(title: str) -> str:
@@ -137,6 +144,29 @@ class Names:
             elif nodes:
                 groups.append(Group(nodes, name.start(), name.end(), bool(name["bare"])))
         return groups
+
+    def list_missing(self, text: str, begin: int) -> Iterator[re.Match[str]]:
+        """List the names from ``begin`` on that no task has, although they look like the ids of the plan's tasks."""
+        name = NAME.match(text, begin)
+        while name:
+            if not name["item"] and self._is_missing(_to_label(name)):
+                yield name
+            joint = _JOINT.match(text, name.end())
+            name = NAME.match(text, joint.end()) if joint else None
+
+    def _is_missing(self, label: Label) -> bool:
+        if label[0] or label in self._labelled:
+            return False
+        return bool(_USUAL_ID.fullmatch(label[1])) or _read_series(label) in self._series
+
+    @cached_property
+    def _series(self) -> set[Label]:
+        """An id in the title of the text, such as ``EPIC-03``, is that of a plan, not of a task."""
+        return {
+            _read_series(label)
+            for label, sections in self._labelled.items()
+            if any(section.level > 1 for section in sections)
+        }
 
     def _look_up(self, name: re.Match[str], kind: str, near: Section | None) -> Nodes:
         if name["item"]:

@@ -20,6 +20,7 @@ THING = re.compile(
 TITLE = re.compile(r"\b(?:title|titre|name|nom|intitule|summary|resume)\b")
 DESCRIPTION = re.compile(r"\b(?:description|contenu|content|objectif|goal|objet)\b")
 STATUS = re.compile(r"\b(?:status|state|statut|etat|done|fait|progress|avancement)\b")
+OWNER = re.compile(r"^\W*(?:owner|assignee|who|by|responsable|qui|par)\W*$")
 REPOSITORY = re.compile(r"^\W*(?:repos?|repository|depots?)\W*$")
 _LABEL = re.compile(r"\W*(?:[^\W\d]{1,9}[ -]?)?[0-9][0-9.]*[a-z]?\W*|\W*\w?\W*")
 """A cell that only numbers its row, such as ``EPIC-02``, or has only a sign."""

@@ -15,6 +15,7 @@ PHASE = re.compile(
     r" ?(?P<nth>[0-9]{1,3}(?:\.[0-9]{1,2})?[a-z]?|(?<= )(?-i:[IVX]{1,4}|[A-Z]))\b",
     re.IGNORECASE,
 )
+STEP_NAME = re.compile(r"(?:step|[ée]tape) [0-9]{1,2}\b", re.IGNORECASE)
 _OWN_ISSUE = re.compile(r"\W*(?:[0-9][0-9.]* )?(?:issue|ticket) #([0-9]{1,3})\b", re.IGNORECASE)
 
 

@@ -1,7 +1,8 @@
 """Says where each line of a plan stands: under which headings and entries, and in which row of a table."""
 
+import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from itertools import groupby
 
 from bot.text.headings import Topic
@@ -11,6 +12,8 @@ from bot.text.plan.front_matter import read_front_matter
 from bot.text.plan.topics import LABEL, Topics, introduces_criteria
 from bot.text.sentences.tables import column_of, tables_of
 
+_STATUS = re.compile(r"\W*(?:status|statut|[ée]tat)\s*:\s*(?P<status>\S.*)", re.IGNORECASE)
+
 
 @dataclass(frozen=True, slots=True)
 class Cell:
@@ -18,6 +21,7 @@ class Cell:
     line: Line
     words: str
     """What a reader sees of it, with its code."""
+    is_struck: bool
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -35,6 +39,8 @@ class Place:
     has_box: bool = False
     header: Sequence[Line] = ()
     cells: Sequence[Cell] = ()
+    statuses: list[str] = field(default_factory=list)
+    """What lines such as "Status: done" right under it say."""
 
     @property
     def is_heading(self) -> bool:
@@ -43,6 +49,10 @@ class Place:
     @property
     def is_listed(self) -> bool:
         return self.level > LABEL
+
+    @property
+    def states_status(self) -> bool:
+        return bool(_STATUS.match(self.line.text))
 
     @property
     def titles(self) -> list["Place"]:
@@ -69,6 +79,9 @@ def place_lines(lines: Sequence[Line], source: str) -> list[Place]:
                 places += walk.place_rows(table)
         else:
             places += map(walk.place_line, group)
+    for place in places:
+        if place.above and (stated := _STATUS.match(place.line.text)):
+            place.above[-1].statuses.append(stated["status"])
     return places
 
 
@@ -97,11 +110,15 @@ class _Walk:
         header = {column_of(cell, self._source): cell for cell in table[0]}
         for row in table[1:]:
             cells = [
-                Cell(header.get(column_of(cell, self._source)), cell, show_line(cell, self._source))
-                for cell in row
+                self._read_cell(cell, header.get(column_of(cell, self._source))) for cell in row
             ]
             place = Place(row[0], self._topics.current, tuple(self._open))
             yield replace(place, header=table[0], cells=cells)
+
+    def _read_cell(self, line: Line, header: Line | None) -> Cell:
+        written = self._source[line.start : line.end].strip("*_ ")
+        is_struck = written.startswith("~~") and written.endswith("~~")
+        return Cell(header, line, show_line(line, self._source), is_struck)
 
     def _begin(
         self, line: Line, level: int, number: str | None = None, box: str | None = None

@@ -49,6 +49,9 @@ _FINISHED = re.compile(
 """The mark of a plain entry that needs no more work."""
 _OF_GOALS = (Topic.WORK, Topic.PLAN, Topic.SCOPE)
 _NAMES_CRITERIA = re.compile(r"crit[eè]r|accept|defini|défini", re.IGNORECASE)
+_NUMBERED_PREPARATION = re.compile(
+    r"[0-9]+\.? (?:d[ée]pend[ae]nc|pr[ée]requis|pr[ée]alable)", re.IGNORECASE
+)
 _BOXED = {
     Topic.EXCLUDED: Counts.NOWHERE,
     Topic.DIARY: Counts.NOWHERE,
@@ -253,8 +256,8 @@ class OutlineReader:
         first = any(role is Role.FIRST for _, role in named)
         is_step = line.start in self.steps.work and not stands and not statement
         if box:
-            fenced = self._is_fenced(line)
-            counts = _BOXED.get(Topic.WORK if fenced else self.topics.current, Counts.EVERYWHERE)
+            is_work = self._is_fenced(line) or (not named and self._is_preparation(line))
+            counts = _BOXED.get(Topic.WORK if is_work else self.topics.current, Counts.EVERYWHERE)
             planned = True
             self.has_task_ids |= bool(TASK_ID.match(line.text))
         else:
@@ -295,6 +298,11 @@ class OutlineReader:
             and (is_introduction(line, self.source) or len(line.text.split()) <= 2)
         ):
             self.topics.enter(LABEL + line.depth, line)
+
+    def _is_preparation(self, box: Line) -> bool:
+        """Whether ``box`` is a numbered task in a group such as "1. Dependencies"."""
+        title = self.topics.lead_in
+        return bool(TASK_ID.match(box.text) and _NUMBERED_PREPARATION.match(title))
 
     def _more(self, place: int, line: Line, named: list[Named], *, nested: bool) -> None:
         """Add a further line, or a ``nested`` entry without a box, to the entry at ``place``."""

@@ -38,6 +38,16 @@ _POSTPONED_STATUS = re.compile(
     r"|en pause|plus tard)",
     re.IGNORECASE,
 )
+_LATER_TITLE = re.compile(
+    r"(?:^\W*(?:[0-9.]+ )?|[(\[—–] ?)"
+    r"(?:postponed|deferred|on hold|later|future(?: work)?|report[ée]e?s?|plus tard)\W*$",
+    re.IGNORECASE,
+)
+_PERSON = r"(?:manual(?:ly)?|manuel(?:le|lement)?|by hand|[àa] la main|human|humain|hitl)"
+_PERSON_MARK = re.compile(rf"[(\[]{_PERSON}[)\]]|^[\W0-9T]*{_PERSON} ?:", re.IGNORECASE)
+_QUESTIONS_TITLE = re.compile(r"[\W0-9]*(?:open )?questions(?: ouvertes)?\W*", re.IGNORECASE)
+_LONGEST_LABEL = 8
+"""The most words of a line before a list that is no sentence."""
 _OF_STEPS = re.compile(
     r"\b(?:plan|planning|roadmap|backlog|steps|milestones|deliverables?|epics|breakdown|implementation"
     r"|etapes|livrables?|feuille de route|chantiers?|jalons"
@@ -83,6 +93,7 @@ def find_steps(places: Sequence[Place]) -> Steps:
         place
         for place in steps
         if not read_phase_name(place) or read_phase_name(place) not in detailed
+        if not _is_dropped(place)
     ]
     return Steps(
         work={place.line.start: _is_finished(place) for place in steps},
@@ -135,12 +146,13 @@ def _choose_plain_steps(places: Sequence[Place], work: Sequence[Place]) -> list[
     numbered = [place for place in entries if place.number]
     if work:
         beside_marks = {_find_title(place) for place in work if place.number and not place.has_box}
-        return [
+        chosen = [
             place
             for place in numbered
             if _find_title(place) in beside_marks
             or any(read_phase_name(title) and title not in filled for title in place.titles[:2])
         ]
+        return chosen + _find_in_bare_phases(entries, [*work, *chosen])
     if numbered:
         filled = {outer for place in numbered for outer in place.above}
         return numbered + [
@@ -161,7 +173,28 @@ def _choose_plain_steps(places: Sequence[Place], work: Sequence[Place]) -> list[
     return entries or (phases if len(phases) > 1 else [])
 
 
+def _find_in_bare_phases(entries: Sequence[Place], work: Sequence[Place]) -> list[Place]:
+    """Find the ``entries`` of phases that have no ``work``, while a phase beside them has some."""
+    filled = {outer for place in work for outer in place.above}
+    parents = {outer.above for outer in filled if read_phase_name(outer)}
+    return [
+        place
+        for place in entries
+        for title in place.titles[:1]
+        if read_phase_name(title) and title not in filled and title.above in parents
+    ]
+
+
+def _continues_sentence(place: Place) -> bool:
+    title = _find_title(place)
+    if title is None or title.is_heading:
+        return False
+    return len(title.line.text.split()) > _LONGEST_LABEL and place.line.text[:1].islower()
+
+
 def _is_plain_entry(place: Place) -> bool:
+    if place.states_status or _continues_sentence(place):
+        return False
     is_nested = any(outer.is_listed for outer in place.above)
     is_optional = place.line.text.startswith(("[ ]", "[x]", "[X]"))
     words = place.line.text.rstrip()
@@ -193,22 +226,52 @@ def _announces_steps(title: str) -> bool | None:
 
 
 def is_postponed(place: Place) -> bool:
-    """Whether ``place`` is a row with a status such as "Postponed"."""
-    return _has_status(place, _POSTPONED_STATUS)
+    """Whether ``place`` has a status such as "Postponed", or is under a heading such as "Later"."""
+    titles = (title.line.text for title in place.titles if title.level > 1)
+    return bool(
+        _POSTPONED_STATUS.match(_read_status(place)) or any(map(_LATER_TITLE.search, titles))
+    )
+
+
+def is_for_person(place: Place) -> bool:
+    """Whether ``place`` is marked like "(manual)", has the owner "human", or is an open question."""
+    owner = columns.find_cell(place.cells, columns.OWNER)
+    if owner and re.fullmatch(rf"\W*{_PERSON}\W*", owner.words, re.IGNORECASE):
+        return True
+    if any(_QUESTIONS_TITLE.fullmatch(title.line.text) for title in place.titles[:1]):
+        return True
+    texts = [cell.words for cell in place.cells] or [place.line.text]
+    return any(map(_PERSON_MARK.search, texts))
 
 
 def is_dropped_work(place: Place) -> bool:
     """Whether ``place`` is a row that would be a step, but has a status such as "Cancelled"."""
-    return _has_status(place, _DROPPED_STATUS) and _is_in_table_of_work(place)
+    return bool(_DROPPED_STATUS.match(_read_status(place))) and _is_in_table_of_work(place)
 
 
-def _has_status(place: Place, kind: re.Pattern[str]) -> bool:
-    status = columns.find_cell(place.cells, columns.STATUS)
-    return bool(status and kind.match(status.line.text))
+def is_ended_status(status: str) -> bool:
+    """Whether ``status`` says that no more work is wanted."""
+    is_archived = folded(status).startswith("archiv")
+    return is_archived or bool(DONE_STATUS.match(status) or _DROPPED_STATUS.match(status))
+
+
+def _read_status(place: Place) -> str:
+    """Read the status in a row's cell, or in a line below a heading or entry; empty if there is none."""
+    cell = columns.find_cell(place.cells, columns.STATUS)
+    return cell.line.text if cell else next(iter(place.statuses), "")
+
+
+def _is_dropped(place: Place) -> bool:
+    """Whether it has a status such as "Cancelled", or is an unfinished row whose task is struck out."""
+    task = columns.find_cell(place.cells, columns.TITLE) or columns.find_cell(
+        place.cells, columns.WORK
+    )
+    is_struck = task is not None and task.is_struck and not _is_finished(place)
+    return is_struck or bool(_DROPPED_STATUS.match(_read_status(place)))
 
 
 def _is_row_of_work(place: Place) -> bool:
-    return _is_in_table_of_work(place) and not _has_status(place, _DROPPED_STATUS)
+    return _is_in_table_of_work(place) and not _is_dropped(place)
 
 
 def _is_in_table_of_work(place: Place) -> bool:
@@ -233,16 +296,24 @@ def _is_in_table_of_work(place: Place) -> bool:
 
 def _is_finished(place: Place) -> bool:
     """A step's own mark or status decides. Without one, a heading such as "Phase 1 (done)" does."""
-    if status := columns.find_cell(place.cells, columns.STATUS):
-        return bool(DONE_STATUS.match(status.line.text))
+    if status := _read_status(place):
+        return bool(DONE_STATUS.match(status))
     cells = [cell.line for cell in place.cells if not columns.is_dependency_cell(cell)]
     for line in cells or [place.line]:
         if MARK.match(line.text):
             return bool(_DONE_MARK.match(line.text))
         if _ENDS_DONE.search(line.text):
             return True
-    phases = (title.line.text for title in place.titles if read_phase_name(title))
-    return any(_DONE_MARK.match(phase) or _ENDS_DONE.search(phase) for phase in phases)
+    return any(_is_finished_phase(title) for title in place.titles if read_phase_name(title))
+
+
+def _is_finished_phase(phase: Place) -> bool:
+    words = phase.line.text
+    return bool(
+        _DONE_MARK.match(words)
+        or _ENDS_DONE.search(words)
+        or DONE_STATUS.match(_read_status(phase))
+    )
 
 
 def _find_title(place: Place) -> Place | None:
