@@ -1,4 +1,4 @@
-"""Accounts for every word in a column of dependencies, so that a split drops none unnoticed."""
+"""Accounts for every word in a column of dependencies, and for unknown ids in prose, so that a split drops none."""
 
 import re
 from collections.abc import Sequence
@@ -10,6 +10,7 @@ from bot.text.mentions import Mention
 from bot.text.order.cells import CHOICE, DependencyCells, split_cell
 from bot.text.order.names import NAME, Names
 from bot.text.order.sections import Passage, Sections
+from bot.text.order.wording import find_missing_names
 from bot.text.plan.numbering import PHASE
 from bot.text.plan.places import Place
 from bot.text.relations import Grammar, folded
@@ -30,7 +31,7 @@ _DESCRIPTION = re.compile(r"[^,0-9]*(?=,|$)")
 
 @dataclass(slots=True)
 class Awaited:
-    """What the cells of one row say that it waits for."""
+    """What the cells of one row, or the words about one task, say that it waits for."""
 
     rows: list[int] = field(default_factory=list)
     """The starts of entries."""
@@ -44,7 +45,7 @@ class Awaited:
 def read_awaited(
     document: Document, grammar: Grammar, outline: Outline, places: Sequence[Place]
 ) -> dict[int, Awaited]:
-    """Read the cells of dependencies, by the starts of their rows."""
+    """Read what each entry waits for, by its start."""
     sections = Sections(document, grammar, outline)
     names = Names(sections.all, grammar)
     phases = {place.line.start: _read_phase_cell(place) for place in places}
@@ -60,6 +61,10 @@ def read_awaited(
             awaited = found.setdefault(passage.start, Awaited())
             positions = _read_cell(passage, names, cells, awaited)
             awaited.rows += (outline.entries[position].start for position in positions)
+        else:
+            for nodes, name in find_missing_names(passage, names):
+                for entry in (outline.entries[node] for node in nodes if isinstance(node, int)):
+                    found.setdefault(entry.start, Awaited()).unclear.append(name)
     return found
 
 

@@ -13,7 +13,7 @@ from bot.text.entries import Outline
 from bot.text.markdown.document import Document
 from bot.text.order.awaited import Awaited, read_awaited
 from bot.text.order.wording import AFTER
-from bot.text.plan.numbering import PHASE, TAG, read_task_number
+from bot.text.plan.numbering import PHASE, STEP_NAME, TAG, read_task_number
 from bot.text.plan.places import Place
 from bot.text.plan.steps import MARK, read_phase_name
 from bot.text.plan.table import is_dependency_column
@@ -43,6 +43,8 @@ class TaskOrder:
     """What the plan says that each entry waits for."""
     usual: defaultdict[int, set[int]] = field(default_factory=lambda: defaultdict(set))
     """What comes right before each entry by its phase and number."""
+    in_cells: dict[int, list[int]] = field(default_factory=dict)
+    """The entries that a row's cells of dependencies mean. They are also among the ``usual`` ones."""
     missing: dict[int, str] = field(default_factory=dict)
     """The phase that an entry waits for, if the plan lacks it. The entry then follows the phases before it."""
     items: dict[int, list[str]] = field(default_factory=dict)
@@ -103,10 +105,11 @@ class _Convention:
 
     def _note_cells(self, cells: Mapping[int, Awaited]) -> None:
         for start, awaited in cells.items():
-            self._add_usual(awaited.rows, [start])
+            rows = awaited.rows
             if awaited.all_above:
-                above = [task.line.start for task in self._tasks if task.line.start < start]
-                self._add_usual(above, [start])
+                rows = [task.line.start for task in self._tasks if task.line.start < start] + rows
+            self._add_usual(rows, [start])
+            self._order.in_cells[start] = rows
             self._order.items[start] = awaited.items
             self._order.unclear[start] += awaited.unclear
 
@@ -146,11 +149,9 @@ class _Convention:
             return
         lists = defaultdict[Place | None, list[Place]](list)
         for task in tasks:
-            if (
-                read_task_number(MARK.sub("", task.line.text))
-                and not task.cells
-                and not task.is_heading
-            ):
+            words = MARK.sub("", task.line.text)
+            is_numbered = read_task_number(words) or STEP_NAME.match(words)
+            if is_numbered and not task.cells and not task.is_heading:
                 lists[phase].append(task)
             elif task.number or (task.is_heading and PHASE.match(task.line.text)):
                 lists[task.above[-1] if task.above else None].append(task)

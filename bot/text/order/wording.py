@@ -62,9 +62,7 @@ def may_state_dependency(text: str) -> bool:
 
 def read_dependencies(passage: Passage, names: Names) -> Iterator[Pair]:
     """Read what the passage says comes after or before something else."""
-    for sentence in _split_clauses(_NOT_UNTIL.sub(r"\g<work> after", passage.text)):
-        if sentence.endswith("?") or _PERMISSION.search(sentence):
-            continue
+    for sentence in _list_statements(passage):
         relations = [*_RELATION.finditer(sentence)]
         groups = names.find_groups(sentence, passage.section) if relations else []
         for relation in relations:
@@ -77,6 +75,31 @@ def read_dependencies(passage: Passage, names: Names) -> Iterator[Pair]:
             subject = _find_subject(passage, sentence, relations, relation, groups)
             if subject:
                 yield (other.nodes, subject) if relation["after"] else (subject, other.nodes)
+
+
+def find_missing_names(passage: Passage, names: Names) -> Iterator[tuple[Nodes, str]]:
+    """Find the work that is said to wait for a task that the plan lacks, each with the name of that task."""
+    for sentence in _list_statements(passage):
+        relations = [*_RELATION.finditer(sentence)]
+        for relation in relations:
+            if not relation["after"] or _DENIAL.search(sentence, 0, relation.start()):
+                continue
+            for name in names.list_missing(sentence, relation.end()):
+                if not name["bare"] or _is_dotted_id(name):
+                    groups = names.find_groups(sentence, passage.section)
+                    yield _find_subject(passage, sentence, relations, relation, groups), name[0]
+
+
+def _is_dotted_id(name: re.Match[str]) -> bool:
+    """Whether a bare number is like ``2.1``, and no amount."""
+    return "." in name[0] and bool(_AFTER_NUMBER.match(name.string, name.end()))
+
+
+def _list_statements(passage: Passage) -> Iterator[str]:
+    """List the clauses that are neither questions nor permissions."""
+    for sentence in _split_clauses(_NOT_UNTIL.sub(r"\g<work> after", passage.text)):
+        if not (sentence.endswith("?") or _PERMISSION.search(sentence)):
+            yield sentence
 
 
 def _split_clauses(text: str) -> Iterator[str]:

@@ -23,6 +23,7 @@ _OTHER_FOLDER = re.compile(
     r"|\.github|\.specify",
     re.IGNORECASE,
 )
+_ARCHIVE = re.compile(r"[._]?archive[ds]?", re.IGNORECASE)
 _NUMBERED_PLAN = re.compile(r"(?:prd|moc|epic|intent)[-_ ]?0*[1-9]", re.IGNORECASE)
 _KINDS = frozenset(("prd", "prds", "moc", "epic", "epics", "intent", "intents", "roadmap"))
 _NO_PLANS = frozenset(
@@ -41,6 +42,10 @@ def is_plan_path(path: str) -> bool:
     if _has_other_folder(folders) or _is_other_document(stem):
         return False
     return bool(_PLAN_FOLDER.match(path) or _PLAN_NAME.fullmatch(stem))
+
+
+def is_archived_path(path: str) -> bool:
+    return any(map(_ARCHIVE.fullmatch, path.split("/")[:-1]))
 
 
 def _has_other_folder(folders: str) -> bool:

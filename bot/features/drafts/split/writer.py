@@ -8,12 +8,12 @@ from bot.crews.brief import Brief
 from bot.crews.findings import counts
 from bot.crews.matching import alike
 from bot.crews.port import Finished
-from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal
+from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, Verdict
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.left_out import show_words, write_left_out
 from bot.features.drafts.split.lookups import open_lines
-from bot.features.drafts.split.plan_header import find_awaited_plans
+from bot.features.drafts.split.plan_header import find_awaited_plans, has_ended
 from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import (
     Checked,
@@ -71,7 +71,7 @@ def made(
         remarks += gaps
         remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
         signature = "\n\n".join(remarks)
-        found = replace(writer.text(verified, signature, {}), signature=signature)
+        found = replace(writer.of_model(verified, signature), signature=signature)
         if found.text is not None or not (verified.problems or verified.issues or read):
             return replace(found, engine=Engine.CREW)
         if not brief.theory and all(one.flaw is Flaw.DUPLICATE for one in verified.problems):
@@ -93,6 +93,38 @@ class _Writer:
             starts[line.words].append(line.start)
         self._words = {one.id: one.words for one in brief.theory}
         self._starts = {one.id: its.pop(0) for one in brief.theory if (its := starts[one.words])}
+
+    def of_model(self, verified: Verified, signature: str) -> Made:
+        """An issue that comes after a line for a person is not ticked, nor are those that need it."""
+        awaited = self._find_awaited_steps(verified)
+        remarks = [
+            self._say.after_person(key=key, words=show_words(words))
+            for key, words in awaited.items()
+        ]
+        held = [*awaited]
+        for checked in verified.issues:
+            if checked.issue.key not in held and any(key in held for key in checked.after):
+                held.append(checked.issue.key)
+        if waiting := held[len(awaited) :]:
+            remarks.append(self._say.waits_for_unticked(names=", ".join(waiting)))
+        return self.text(verified, "\n\n".join((signature, *remarks)), {}, held)
+
+    def _find_awaited_steps(self, verified: Verified) -> dict[str, str]:
+        """Find the keys of the issues whose lines come after a line for a person, each with that line's words."""
+        for_person = {entry.line for entry in verified.left_out if entry.verdict is Verdict.PERSON}
+        steps = [line for line in self._starts if line in for_person]
+        if not steps:
+            return {}
+        groups = {
+            issue.key: tuple(self._starts[line] for line in issue.lines if line in self._starts)
+            for issue in (checked.issue for checked in verified.issues)
+        }
+        splitter = LineSplitter(self._brief.target, self._source, {}, self._audience)
+        awaited: dict[str, str] = {}
+        for step in steps:
+            later = splitter.list_groups_after(self._starts[step], [*groups.values()])
+            awaited |= {key: self._words[step] for key, group in groups.items() if group in later}
+        return awaited
 
     def of_lines(self, signature: Markdown) -> Made:
         """A line whose words are like those of linked work comes last, and is not ticked."""
@@ -140,12 +172,14 @@ class _Writer:
             if flaw_of(shown) is not None:  # it would make each edit of the proposal invalid
                 issues = drop_issue(one.issue.key, issues, self._audience)
                 problems.append(Problem(one.issue.key, Flaw.MARKUP))
+        if holds := [*self._list_holds_of_plan()]:
+            held = [checked.issue.key for checked in issues]
         has_verdicts = any(entry.why for entry in verified.left_out)
         while issues or has_verdicts:
             parts = (
                 f"## {self._say.title()}\n\n{signature}",
                 *self._point_out_addresses(issues),
-                *self._name_awaited_plans(),
+                *holds,
                 *(self._issues(issues, doubts, held) if issues else [self._say.no_issue()]),
                 *self._left_out(issues, verified, problems),
             )
@@ -168,8 +202,12 @@ class _Writer:
                 shown = Markdown(", ").join(map(show_words, sorted(addresses)))
                 yield self._say.outside_addresses(key=issue.key, addresses=shown)
 
-    def _name_awaited_plans(self) -> Iterator[str]:
-        if names := find_awaited_plans(self._source or self._brief.text):
+    def _list_holds_of_plan(self) -> Iterator[str]:
+        """Yield the reasons why no work of the plan should start."""
+        source = self._source or self._brief.text
+        if has_ended(source):
+            yield self._say.ended_plan()
+        if names := find_awaited_plans(source):
             yield self._say.awaited_plans(names=Markdown(", ").join(map(show_words, names)))
 
     def _find_homes_of_files(self, verified: Verified) -> Iterator[RepoId]:

@@ -238,3 +238,14 @@ async def test_a_files_issue_is_a_plan_from_the_start_and_no_new_work_is_no_fail
         await it.act(acts.WriteFile, "plan.md", PLAN.replace("[ ] Show", "[X] Show"))
         code, said = await it.split("api:plan.md", "--yes")
         assert (code, "#3" in said, "is done" in said) == (0, True, True), said
+
+
+@long
+async def test_no_issue_of_an_archived_file_is_ticked(tmp_path, capfd):
+    path = "openspec/changes/archive/2026-01-05-gift-cards/tasks.md"
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.WriteFile, path, PLAN)
+
+        _, output = await it.split(f"api:{path}", "--yes")
+
+    assert "the plan is archived or closed" in output

@@ -242,7 +242,8 @@ STORY = """**Prerequisites**: plan.md (required), spec.md, ../002-login/tasks.md
 
 @long
 def test_story_keeps_its_placeholders_and_names_the_heading_of_all_its_lines():
-    body = read_issues(proposed(defuse(STORY)))[0].body
+    proposal = proposed(defuse(STORY)).said(HERE)[-1]
+    body = comment.read(proposal).unticked_issues[0].body  # The plan waits for another.
 
     assert "T002 Add the route `/export/<id>` to it" in body
     assert "which stand under `Phase 1: User Story 1 - Export`" in body

@@ -1,4 +1,4 @@
-"""Finds the existing issues that should wait for the new issues of a proposal. Pure."""
+"""Finds the existing issues that should wait for what their lines name: new issues of a proposal, or others. Pure."""
 
 from collections.abc import Iterator
 
@@ -7,9 +7,11 @@ from bot.features.drafts.split.dependency_check import DependencyCheck
 from bot.features.drafts.split.verify import item_named, repository_named
 from bot.features.drafts.split.without_model.by_lines import LineSplitter
 from bot.orchestrator.say.audience import Audience
+from bot.record.link import Link
 from bot.state.feature_tables.plans import ENTRIES
 from bot.text.markdown.blocks import line_at
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, Relation
+from bot.work.graph import reached
 
 
 def accept_waiting(
@@ -35,6 +37,17 @@ def accept_waiting(
         blockers = list_blockers(issue.key, written, audience)
         if repo is not None and check.accept_new(item, repo, blockers) is None:
             yield item, issue
+
+
+def list_unlinked(plan: IssueId, audience: Audience) -> Iterator[tuple[Link, str]]:
+    """List what the lines of existing issues wait for while those issues do not, each with the line's words."""
+    known = ENTRIES.of(audience.state).get(plan)
+    source = audience.words(known.text) if known else None
+    if source is None:
+        return
+    for item, blocker, words in LineSplitter(plan, source, {}, audience).list_awaited_items():
+        if blocker not in reached(item, audience.work.awaited):
+            yield Link(item, Relation.DEPENDS_ON, blocker), words
 
 
 def list_blockers(key: str, written: comment.Read, audience: Audience) -> Iterator[IssueId]:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
 from bot.features.drafts.proposal_check import flaw_of, misfit
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.dependencies.new_issues import accept_waiting
+from bot.features.drafts.split.dependencies.new_issues import accept_waiting, list_unlinked
 from bot.features.drafts.split.dependency_check import DependencyCheck, advise_on_dependencies
 from bot.features.drafts.split.left_out import show_words
 from bot.features.drafts.split.texts import TEXTS
@@ -41,7 +41,7 @@ def add_dependencies(
     say, check = TEXTS[audience.language], DependencyCheck(draft.item, audience)
     is_models = verified is not None and made.engine is Engine.CREW
     reasons = _accept_missing(
-        check, verified.dependencies if verified and is_models else (), audience
+        check, draft.item, verified.dependencies if verified and is_models else (), audience
     )
     rows = [*_list_rows_for_new(made.text or "", draft.item, check, audience)]
     rows += (_describe_link(link, reasons[link], audience) for link in check.accepted)
@@ -67,7 +67,10 @@ def describe_refused(
 
 
 def _accept_missing(
-    check: DependencyCheck, proposed: Sequence[ProposedDependency], audience: Audience
+    check: DependencyCheck,
+    plan: IssueId,
+    proposed: Sequence[ProposedDependency],
+    audience: Audience,
 ) -> dict[Link, str]:
     """Give ``check`` the plan's own order, and then what a model proposed. Return the reason for each link."""
     say, reasons = TEXTS[audience.language], dict[Link, str]()
@@ -75,6 +78,9 @@ def _accept_missing(
         check.accept(link)
         source = audience.words(words.text) or ""
         reasons[link] = say.by_order(words=show_words(source[words.start : words.end]))
+    for link, line in list_unlinked(plan, audience):
+        check.accept(link)
+        reasons.setdefault(link, say.by_order(words=show_words(line)))
     for dependency in proposed:
         why = show_words(dependency.why) if dependency.why else ""
         for blocker in dependency.needs[:MOST_DEPENDENCIES]:

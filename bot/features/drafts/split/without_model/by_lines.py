@@ -4,6 +4,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import product
 
 from bot.crews.brief import WORDS_LIMIT
 from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES, ProposedIssue
@@ -21,15 +22,16 @@ from bot.text.order.convention import find_phase, order_tasks
 from bot.text.outline import outline, read_outline
 from bot.text.plan.columns import choose_title_cells
 from bot.text.plan.details import Details, Words
-from bot.text.plan.numbering import TAG, TASK_ID, find_section_numbers
-from bot.text.plan.places import list_body_lines, place_lines
-from bot.text.plan.steps import is_dropped_work, is_postponed
+from bot.text.plan.numbering import STEP_NAME, TAG, TASK_ID, find_section_numbers
+from bot.text.plan.places import Place, list_body_lines, place_lines
+from bot.text.plan.steps import is_dropped_work, is_for_person, is_postponed
 from bot.text.relations import grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.listing import read_listing
 
 _ABOUT_TESTS = re.compile(r"\btests?\b", re.IGNORECASE)
+_TASK_NAME = re.compile(r"(?:task|t[âa]che) [0-9]", re.IGNORECASE)
 _MOST_NAMED = 10
 """A remark names so many lines or dependencies."""
 
@@ -74,7 +76,7 @@ class LineSplitter:
     def split(self, doubtful: Collection[FactId]) -> LineIssues:
         """Make the first issues that can be done. The ``doubtful`` lines come last; those held back are chosen last."""
         groups = self._group_lines()
-        held = {group for group in groups if self._list_unclear(group) or self._is_postponed(group)}
+        held = {group for group in groups if self._is_held(group)}
         groups.sort(key=lambda group: self._lines[group[0]] in doubtful or group in held)
         order = LineOrder(groups, self._order, self._find_open_items())
         chosen = order.choose_first(MOST_ISSUES)
@@ -106,8 +108,30 @@ class LineSplitter:
         unclear = [words for start in group for words in self._order.unclear[start]]
         return unclear + [name for name, item in self._find_named_items(group).items() if not item]
 
-    def _is_postponed(self, group: Sequence[int]) -> bool:
-        return any(is_postponed(place) for place in map(self._place_at.get, group) if place)
+    def _list_places(self, group: Sequence[int]) -> list[Place]:
+        return [self._place_at[start] for start in group if start in self._place_at]
+
+    def _is_held(self, group: Sequence[int]) -> bool:
+        places = self._list_places(group)
+        is_marked = any(is_postponed(place) or is_for_person(place) for place in places)
+        return is_marked or bool(self._list_unclear(group))
+
+    def list_groups_after(self, start: int, groups: Sequence[Group]) -> list[Group]:
+        """List those of ``groups`` that the plan's order puts after the line at ``start``."""
+        return LineOrder([(start,), *groups], self._order, {}).list_waiting([(start,)])
+
+    def list_awaited_items(self) -> Iterator[tuple[IssueId, IssueId, str]]:
+        """List each open issue of an unfinished line with each item that the line names as awaited, and its words."""
+        items = self._find_open_items()
+        for line in read_listing(self._plan, self._audience.work, as_master=True).entries:
+            rows = self._order.in_cells.get(line.start, [])
+            blockers = [
+                *line.requires,
+                *(item for row in rows[::-1] for item in items.get(row, ())),
+            ]
+            if not line.ticked and (entry := self._entry_at.get(line.start)):
+                for item, blocker in product(items[line.start], blockers):
+                    yield item, blocker, entry.words
 
     def list_waiting_items(self, groups: Sequence[Group]) -> list[tuple[IssueId, Group]]:
         """List the open issues whose unfinished lines state that they wait for one of ``groups``, each with that."""
@@ -126,14 +150,15 @@ class LineSplitter:
         return [*dict.fromkeys(waiting)]
 
     def _group_lines(self) -> list[tuple[int, ...]]:
-        """Each line is an issue. But a story with a task for its tests is one: alone, those could not pass."""
+        """Each line is an issue. But a story or task with a line for its tests is one: alone, those could not pass."""
         stories = defaultdict[object, list[int]](list)
         for start in self._lines:
             entry = self._entry_at[start]
             story = next((tag["story"] for tag in TAG.finditer(entry.words) if tag["story"]), None)
+            whole = story or self._find_task_of_step(entry)
             place = self._place_at.get(start)
-            key = (story, place and find_phase(place), self._read_home(entry)[0])
-            stories[key if story else start].append(start)
+            key = (whole, place and find_phase(place), self._read_home(entry)[0])
+            stories[key if whole else start].append(start)
         groups: list[tuple[int, ...]] = []
         for starts in stories.values():
             if any(_ABOUT_TESTS.search(self._entry_at[start].words) for start in starts):
@@ -141,6 +166,11 @@ class LineSplitter:
             else:
                 groups += ((start,) for start in starts)
         return sorted(groups)
+
+    def _find_task_of_step(self, entry: Entry) -> Entry | None:
+        """Find the heading such as "Task 2" above a line such as "Step 1"."""
+        above = self._find_above(entry) if STEP_NAME.match(entry.words) else None
+        return above if above and _TASK_NAME.match(above.words) else None
 
     def _find_open_items(self) -> dict[int, list[IssueId]]:
         work = self._audience.work
@@ -175,13 +205,16 @@ class LineSplitter:
         home = self._read_home(first)
         place = self._place_at.get(first.start)
         phase = find_phase(place) if place else None
+        if len(entries) > 1 and (task := self._find_task_of_step(first)):
+            return title_of(self._details.read_title(task), None, self._source)
         if len(entries) > 1 and phase and phase.line.start in self._entry_at:
             heading = self._entry_at[phase.line.start]
             story = re.sub(r"^[^:]*: | \(Priorit[^)]*\).*", "", heading.words)
             return title_of(Words(story, heading.start, heading.end), None, self._source)
         may_cite = home[0] == self._plan.repo and not self._section_numbers
         above = self._find_above(first)
-        is_told_apart = above and above.kind is EntryKind.TASK and not TASK_ID.match(first.words)
+        has_id = TASK_ID.match(self._details.read_title(first).words)
+        is_told_apart = above and above.kind is EntryKind.TASK and not has_id
         prefix = (
             self._details.read_title(above)
             if above and (is_told_apart or self._titles[home] > 1)
@@ -246,8 +279,10 @@ class LineSplitter:
                 yield self._say.missing_phase(key=key, phase=show_words(phase))
             if unclear := self._list_unclear(group):
                 yield self._say.unclear_dependency(key=key, names=_show_first(unclear))
-            if self._is_postponed(group):
+            if any(map(is_postponed, self._list_places(group))):
                 yield self._say.postponed_line(key=key)
+            if any(map(is_for_person, self._list_places(group))):
+                yield self._say.line_for_person(key=key)
         if waiting:
             yield self._say.waits_for_unticked(names=", ".join(waiting))
         dropped = [

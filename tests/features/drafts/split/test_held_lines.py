@@ -1,0 +1,103 @@
+"""Which issues a split leaves unticked, and which lines it takes for work."""
+
+import pytest
+
+from bot.crews.port import Finished
+from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
+from bot.features.drafts.split import comment
+from bot.record.draft import Engine
+from tests.features.drafts.split.test_changed_plans import PLAN
+from tests.features.drafts.split.test_shapes_of_plans import read_needs
+from tests.features.drafts.split.test_split import HERE, World, proposed
+from tests.replica.virtual import Course
+
+
+def list_unticked(world):
+    return [issue.key for issue in comment.read(world.said(HERE)[-1]).unticked_issues]
+
+
+def test_a_line_that_waits_for_an_id_that_the_plan_lacks_is_not_ticked():
+    world = proposed(
+        "- [ ] T01 Read (needs S3)\n"
+        "- [ ] T02 Sort (depends on T01, T99)\n"
+        "- [ ] T03 Write\n  - Depends on: T02\n"
+        "- [ ] API-V2-01 Sign (not after T98)\n"
+        "- [ ] API-V2-02 Send (after API-V2-01 and API-V2-07)\n"
+    )
+
+    assert list_unticked(world) == ["N2", "N3", "N5"]
+    assert "N2 is not ticked: it waits for `T99`," in world.said(HERE)[-1]
+    assert "N5 is not ticked: it waits for `API-V2-07`," in world.said(HERE)[-1]
+
+
+@pytest.mark.parametrize(
+    ("plan", "reason"),
+    [
+        ("# EPIC-03\n**Dépendances** : EPIC-02\n\n- [ ] Lire", "waits for `EPIC-02`"),
+        ("---\nstatus: completed\n---\n- [ ] Read", "archived or closed"),
+        (
+            (
+                "- [ ] Read\n\n> A copy of [`changes/archive/x/tasks.md`](https://example.com/a), version `1`."
+                f"\n\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o -->"
+            ),
+            "archived or closed",
+        ),
+    ],
+)
+def test_nothing_is_ticked_for_a_plan_that_waits_or_has_ended(plan, reason):
+    world = proposed(plan)
+
+    assert list_unticked(world) == ["N1"]
+    assert world.said(HERE)[-1].count(reason) == 1
+
+
+def test_lines_for_a_person_or_for_later_are_not_ticked():
+    world = proposed(
+        "## Tasks\n| ID | Task | Owner | Needs |\n|---|---|---|---|\n"
+        "| A1 | Rewrite the manual | agent | |\n| A2 | Open an account | human | |\n"
+        "| A3 | Publier (manuel) | | |\n| A4 | Announce it | | A3 |\n"
+        "## Phase 2 (reportée)\n- [ ] Print\n## Later\n- [ ] Paint\n"
+        "## Open questions\n- [ ] Keep it?\n"
+    )
+
+    assert list_unticked(world) == ["N2", "N3", "N4", "N5", "N6", "N7"]
+    assert "N2 is not ticked: the plan says that it is for a person" in world.said(HERE)[-1]
+
+
+def test_a_models_issue_is_not_ticked_if_its_line_waits_for_a_person():
+    def answer(job):
+        prepare, release, adopt, tidy = job.brief.theory
+
+        def propose(key, line, *needs):
+            body = "Do it.\n\n- It works."
+            return ProposedIssue(key, "WAZAA", line.words, body, (), needs, line.words, (line.id,))
+
+        issues = (propose("N1", prepare), propose("N2", adopt), propose("N3", tidy, "N2"))
+        left_out = (LeftOut(release.id, "A release", Verdict.PERSON),)
+        return (), Finished((), Engine.CREW, proposal=Proposal(issues, left_out))
+
+    world = World(Course(crew=answer))
+    plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)\n- [ ] T04 Tidy"
+    world.rewrite("anna", HERE, plan)
+    proposal = world.tell("/ecos split")
+
+    assert list_unticked(world) == ["N2", "N3"]
+    assert "N2 is not ticked: it comes after `T02 Release it`" in proposal
+
+
+@pytest.mark.parametrize("cell", ["T2", "Toutes"])
+def test_a_dependency_that_is_added_between_filed_rows_is_offered(cell):
+    world = proposed(PLAN.replace("| T2 | À", "| T1 | À"))
+    world.tell("/ecos approve")
+    world.rewrite("anna", HERE, PLAN.replace("| T2 | À", f"| {cell} | À"))
+
+    rows = comment.read_dependencies(world.tell("/ecos split"))
+
+    assert [row.items for row in rows] == [("FLUENCE#21", "WAZAA#33")]
+
+
+def test_the_steps_of_a_task_with_a_test_are_one_issue():
+    steps = "- [ ] **Step 1: Write the failing test**\n- [ ] **Step 2: Implement**\n"
+    world = proposed(f"### Task 1: Store\n{steps}### Task 2: Expire\n{steps}")
+
+    assert read_needs(world) == {"Task 1: Store": [], "Task 2: Expire": ["Task 1: Store"]}
