@@ -15,6 +15,7 @@ from bot.config.programs import refuse_tracked
 from bot.config.settings import pages_url
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
+from bot.features.drafts.plan_files.scanned import add_filed_issues
 from bot.log.file_guard import refuse_lost
 from bot.log.history import Reading
 from bot.log.memory import Memory
@@ -143,7 +144,8 @@ def opened(
                 err=True,
             )
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
-        yield Opened(history, scan_view(with_entries(state, history)), api_url)
+        state = add_filed_issues(with_entries(state, history), history.text)
+        yield Opened(history, scan_view(state), api_url)
 
 
 def _beginning(history: Reading) -> str:

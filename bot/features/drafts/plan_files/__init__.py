@@ -3,4 +3,5 @@
 ``plan_text.py`` turns the file into the issue's text, with the help of ``defusing.py`` and ``shortening.py``.
 ``bot.text.plan.source_mark`` says by what the issue is found again, and ``merging.py`` what an update keeps.
 ``service/`` reads the file and puts the request into the log, and ``rules.py`` decides it.
+``scanned.py`` shows such issues, and those of splits, to `ecos scan`.
 """

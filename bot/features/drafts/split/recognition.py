@@ -13,14 +13,15 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
 from bot.record.inbound import FeatureInbound, Inbound
-from bot.record.kind import kind
+from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, Origin, Provenance
 from bot.record.payload import Received
+from bot.record.text import Words
 from bot.state.feature_tables.plans import ENTRIES
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.state.visibility import may_know_in_reach
-from bot.vocabulary import IssueId, Permission, Relation, TextId
+from bot.vocabulary import Instant, IssueId, Permission, Relation, TextId, UserId
 from bot.work.endings import is_dropped
 
 
@@ -51,7 +52,7 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
     async def _link_due(self) -> None:
         context = self._context
         for part, plan in [*self._list_due()]:
-            found = self._describe(part, plan)
+            found = describe_part(part, plan, self._unlinked[part], context.state, context.words)
             cause = f"part:{part.repo}/{part.number}@{context.state.applied}"
             await context.propose(Received(found), cause)
             await context.decided(cause)
@@ -75,13 +76,17 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
             if not is_unread and not (split and split.underway):
                 yield part, plan
 
-    def _describe(self, part: IssueId, plan: IssueId) -> PartFound:
-        origin, entries = self._unlinked[part], ENTRIES.of(self._context.state).get(plan)
-        if entries is None:
-            return PartFound(plan, part, origin.needs, None, ())
-        digests = digest_lines(self._context.words(entries.text) or "")
-        lines = tuple(start for start, digest in digests.items() if digest in origin.lines)
-        return PartFound(plan, part, origin.needs, entries.text, lines)
+
+def describe_part(
+    part: IssueId, plan: IssueId, origin: SplitOrigin, state: State, words: Words
+) -> PartFound:
+    """Find the lines of ``plan`` for which ``part`` was filed."""
+    entries = ENTRIES.of(state).get(plan)
+    if entries is None:
+        return PartFound(plan, part, origin.needs, None, ())
+    digests = digest_lines(words(entries.text) or "")
+    lines = tuple(start for start, digest in digests.items() if digest in origin.lines)
+    return PartFound(plan, part, origin.needs, entries.text, lines)
 
 
 def _is_unlinked(part: IssueId, state: State) -> bool:
@@ -98,18 +103,24 @@ def _is_outdated(found: PartFound, state: State) -> bool:
 def link_found_part(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PartFound):
         return NOTHING
-    plan, part, state = inbound.item, inbound.part, situation.known
-    if plan not in state.items or not _is_unlinked(part, state) or _is_outdated(inbound, state):
-        return NOTHING
-    by = Provenance(situation.me, "ecos", Permission.TRIAGE)
-    blockers = (Link(part, Relation.DEPENDS_ON, blocker) for blocker in inbound.needs)
+    facts = list_part_facts(inbound, situation.known, situation.me, situation.now)
+    return Decision(facts) if facts else NOTHING
+
+
+def list_part_facts(found: PartFound, state: State, me: UserId, now: Instant) -> tuple[Fact, ...]:
+    """List the facts that link the part to its plan, its lines and its blockers; none if that is not due."""
+    plan, part = found.item, found.part
+    if plan not in state.items or not _is_unlinked(part, state) or _is_outdated(found, state):
+        return ()
+    by = Provenance(me, "ecos", Permission.TRIAGE)
+    blockers = (Link(part, Relation.DEPENDS_ON, blocker) for blocker in found.needs)
     declared = (
-        LinkDeclared(link, Origin(part), by, situation.now)
+        LinkDeclared(link, Origin(part), by, now)
         for link in (Link(part, Relation.PART_OF, plan), *blockers)
         if link.target != part and link.target.repo in state.repositories
         if may_know_in_reach(state, link.target.repo, part.repo)
     )
-    return Decision((*declared, PartRecognised(plan, part, inbound.text, inbound.lines)))
+    return (*declared, PartRecognised(plan, part, found.text, found.lines))
 
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:

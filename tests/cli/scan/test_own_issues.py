@@ -1,0 +1,66 @@
+"""A scan counts the issues that ecos filed as the bot does."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.vocabulary import Duration, RepoName
+from bot.work.plan import progress
+from bot.work.status import for_readers
+from tests.dashboard.test_plan_files import start, write
+from tests.dashboard.visitor import form_in, with_key
+from tests.features.claims.runs.crew import start_polling
+from tests.lab.sandbox.client import person
+
+WAZAA = RepoName("gerivdb", "WAZAA")
+PLAN = """# Gift cards
+
+## Tasks
+
+- [ ] T001 Store the cards
+- [ ] T002 Show the balance (depends on T001)
+- [ ] T003 Print a voucher (depends on T002)
+- [ ] gerivdb/WAZAA#29
+
+## Acceptance criteria
+
+- [ ] A card can be used twice
+"""
+
+
+@pytest.mark.parametrize("has_token", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_the_master_issue_of_a_file_is_a_plan_with_the_bots_counts(run, hub, has_token):
+    harness = start_polling() if has_token else start()
+    write(harness, WAZAA, "PRD/cards.md", PLAN)
+    limits = replace(harness.course.limits, finds_plan_files=True)
+    harness.course = replace(harness.course, limits=limits)
+    harness.die()
+    harness.settle()
+    operator = with_key(harness)
+    (row,) = operator.json("/plan-files")["files"]["rows"]
+    form = form_in(operator.html(row["split"]), "/actions/split-file")
+    page = operator.post("/actions/split-file", **form).headers["location"]
+    harness.settle()
+    number = int(page.rpartition("/")[2])
+    master = f"gerivdb/WAZAA#{number}"
+    hub.world = harness.world
+    person(hub.world, "anna")
+
+    def count_pieces():
+        return progress(harness.id(f"WAZAA#{number}"), for_readers(harness.state, None)).total
+
+    def scan():
+        found = run.fresh("gerivdb/WAZAA")
+        (plan,) = (plan for plan in found["plans"] if plan["item"] == master)
+        ready = [issue["title"] for issue in found["ready"] if int(issue["item"][14:]) >= number]
+        return plan["done"], plan["total"], ready
+
+    assert scan() == (0, count_pieces(), [])
+
+    harness.say("anna", f"WAZAA#{number}", "/ecos approve")
+    harness.wait(Duration(120_000))
+    harness.act(acts.CloseIssue("anna", WAZAA, number + 1))
+    harness.settle()
+
+    assert scan() == (1, count_pieces(), ["T002 Show the balance (depends on T001)"])
