@@ -6,6 +6,8 @@ from bot.record.inbound import Actor, CrewInbound, FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
+LOOKUPS = "lookups"
+"""The step in which ecos notes what the planner of a split read of files."""
 VERIFIER = "verifier"
 """The last step of a split, which ecos takes itself."""
 BRIEF = "brief"

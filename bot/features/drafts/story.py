@@ -20,7 +20,7 @@ from bot.features.drafts.facts import (
     SectionEnded,
     SectionFact,
 )
-from bot.features.drafts.inbounds import BRIEF, VERIFIER
+from bot.features.drafts.inbounds import BRIEF, LOOKUPS, VERIFIER
 from bot.features.drafts.sentences import SECTION_ENDS
 from bot.features.drafts.sentences import fact as spoken
 from bot.features.drafts.writers.draft_runner import CostBooked
@@ -58,7 +58,7 @@ def life_of_draft(draft: DraftId, history: Reading) -> tuple[Moment, ...]:
 def _is_rebooked(one: Moment, then: Moment | None) -> bool:
     """A booking stands only if its calls led to no step."""
     later = then.what if then else None
-    stepped = isinstance(later, CrewAnswered) and later.step != VERIFIER
+    stepped = isinstance(later, CrewAnswered) and later.step not in (LOOKUPS, VERIFIER)
     return isinstance(one.what, CostBooked) and (stepped or isinstance(later, CostBooked))
 
 
@@ -180,6 +180,8 @@ class _Story:
                 return (
                     f"draft {draft} stands by the word of {who(by)}, for whom it is kept up to date"
                 )
+            case CrewAnswered(draft, step) if step == LOOKUPS:
+                return f"draft {draft}: ecos noted which files the planner read"
             case CrewAnswered(draft, step):
                 return f"draft {draft}: {'its facts were frozen' if step == BRIEF else f'{step} answered'}"
             case CostBooked(draft):
@@ -195,7 +197,7 @@ class _Story:
                 yield f"{_took(spent)}; a failed call counts at its highest possible cost"
             case CrewAnswered(_, step, answer) if step == VERIFIER:
                 yield self.say.audience.words(answer) or "its findings are erased"
-            case CrewAnswered(_, step, spent=spent):
+            case CrewAnswered(_, step, spent=spent) if step != LOOKUPS:
                 yield _facts(brief) if step == BRIEF else _took(spent)
             case Drafted(trouble=str(trouble)):
                 yield f"trouble: {trouble}"

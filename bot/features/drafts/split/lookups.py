@@ -23,9 +23,10 @@ from bot.crews.proposal import (
     Question,
 )
 from bot.crews.split.course import Remark, json_text
-from bot.crews.strict_json import noun_of
+from bot.crews.strict_json import MalformedJson, noun_of
 from bot.errors import Outage
 from bot.features.drafts.split import paths, verify
+from bot.features.drafts.split.code.readings import Readings
 from bot.features.drafts.split.code.tools import CodeTools
 from bot.features.drafts.split.dependency_check import advise_on_dependencies
 from bot.features.drafts.split.discussion import DISCUSSION_LIMIT, Discussion, fetch_discussion
@@ -113,14 +114,9 @@ def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
 
 
 class Lookups(Passages):
-    """For one split of ``plan``. ``shown``: the items whose words the crew got; number 0 for a repository's files.
+    """For one split of ``plan``. ``shown``: the items whose words the crew got; number 0 for a repository's files."""
 
-    ``is_resumed``: the crew took steps before a restart, so it is unknown what it has read.
-    """
-
-    def __init__(
-        self, plan: IssueId, context: Context, around: GatherDependencies, *, is_resumed: bool
-    ) -> None:
+    def __init__(self, plan: IssueId, context: Context, around: GatherDependencies) -> None:
         self._plan, self._context, self._around = plan, context, around
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._index: Index[IssueId] | None = None
@@ -129,7 +125,7 @@ class Lookups(Passages):
         self._listed: set[InstallationId] = set()
         self._descriptions: dict[RepoId, str] = {}
         self._without_issues: set[RepoId] = set()
-        self._is_resumed = is_resumed
+        self._knows_all_read = True
         self._code = CodeTools(plan, context, self._audience)
         self._discussion: Discussion | None = None
         self._items: set[IssueId] = set()
@@ -145,6 +141,19 @@ class Lookups(Passages):
 
     def words(self, text: TextId | None) -> str | None:
         return self._context.history.text(text) if text else None
+
+    def write_readings(self) -> str:
+        """Return what the crew has read of files, for :meth:`resume`."""
+        return json_text(Readings(tuple(self._code.readings)))
+
+    async def resume(self, logged: str | None) -> None:
+        """Read again what the crew read before a restart. ``logged``: ``None`` if the log lacks it."""
+        try:
+            readings = noun_of(Readings, logged or "").readings
+        except MalformedJson:
+            self._knows_all_read = False
+        else:
+            self._knows_all_read = await self._code.read_again(readings)
 
     async def role(self, user: Actor, repo: RepoId) -> Permission:
         """Ask until GitHub answers: after a failed call, a maintainer's plan would pass for an outsider's."""
@@ -201,7 +210,7 @@ class Lookups(Passages):
         brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
         findings = verify.Findings(
             without_issues=frozenset(self._without_issues),
-            quotes_code=self._code.make_guard(brief, is_resumed=self._is_resumed),
+            quotes_code=self._code.make_guard(brief, knows_all=self._knows_all_read),
         )
         check = partial(verify.verify, findings=findings)
         return await self._context.in_thread(partial(check, marked, brief, self._audience()))
@@ -282,7 +291,7 @@ class Lookups(Passages):
         for item in found[: 3 * RESULTS]:
             if len(rows) < RESULTS and (row := await self._row(item)):
                 rows.append({**row, "body": plain(row["body"], BODY)})
-        return {"items": rows}
+        return {"words": words, "items": rows}
 
     async def _item(self, name: str) -> object:
         item = verify.item_named(name, self._audience())

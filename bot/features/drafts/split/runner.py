@@ -4,8 +4,9 @@ from dataclasses import replace
 from functools import partial
 
 from bot.crews import strict_json
-from bot.crews.port import Finished
-from bot.features.drafts.inbounds import BRIEF, VERIFIER, CrewReported
+from bot.crews.port import Finished, Step
+from bot.crews.split.course import Part
+from bot.features.drafts.inbounds import BRIEF, LOOKUPS, VERIFIER, CrewReported
 from bot.features.drafts.split import writer
 from bot.features.drafts.split.dependencies.section import add_dependencies, describe_refused
 from bot.features.drafts.split.facts import SPLITS
@@ -16,14 +17,20 @@ from bot.features.drafts.stamps import stamped
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.part_titles import log_matches
-from bot.record.draft import CrewFault, Engine, Purpose
+from bot.record.draft import CrewFault, Engine, Purpose, Spent
 from bot.vocabulary import DraftId
 
 
 class CrewRunner(DraftRunner):
     """Writes splits too. They share the day's budget with the other drafts, so one runner has them all."""
+
+    def __init__(self, context: Context, around: GatherDependencies) -> None:
+        super().__init__(context, around)
+        self._lookups: dict[DraftId, Lookups] = {}
 
     def _writes(self, purpose: Purpose) -> bool:
         return purpose is Purpose.SPLIT or super()._writes(purpose)
@@ -39,14 +46,31 @@ class CrewRunner(DraftRunner):
     async def _draft(self, name: DraftId) -> None:
         draft = self._open(name)
         if draft is not None and draft.purpose is Purpose.SPLIT:
-            await self._split(name, draft)
+            try:
+                await self._split(name, draft)
+            finally:
+                self._lookups.pop(name, None)
         else:
             await super()._draft(name)
+
+    async def _step(self, name: DraftId, step: Step, booked: Spent) -> None:
+        """The planner reads files only in its first step. After that, log which it read."""
+        await super()._step(name, step, booked)
+        draft, lookups = self._open(name), self._lookups.get(name)
+        if (
+            draft
+            and lookups
+            and step.name == Part.PLANNER
+            and self._context.limits.model_reads_code
+        ):
+            await self._log(name, draft.item, LOOKUPS, lookups.write_readings(), stands=())
 
     async def _split(self, name: DraftId, draft: Draft) -> None:
         """The last step notes all items that the crew read or the proposal names, so that erasures reach them."""
         context, item = self._context, draft.item
-        lookups = Lookups(item, context, self._around, is_resumed=len(draft.steps) > 1)
+        lookups = self._lookups[name] = Lookups(item, context, self._around)
+        if len(draft.steps) > 1:
+            await lookups.resume(lookups.words(dict(draft.steps).get(LOOKUPS)))
         if not draft.steps:
             await log_matches(item, context)  # The plan may have been edited a moment ago.
             plan = stamped((item,), item, context.state)

@@ -1,10 +1,11 @@
 """What the planner of a split reads of code and comments, and where it may repeat that."""
 
 import json
+from dataclasses import replace
 
 import pytest
 
-from bot.crews.port import Finished
+from bot.crews.port import Finished, Step
 from bot.crews.proposal import FileQuestion, Lookup, Proposal, ProposedIssue, Question
 from bot.crews.split.course import json_text
 from bot.github.own.agent_mark import write_agent_mark
@@ -15,7 +16,7 @@ from bot.lab.sandbox.stories.story import parse_story
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.draft import Engine
 from bot.text.credential_files import may_hold_credentials, screen_file
-from bot.vocabulary import RepoName
+from bot.vocabulary import Duration, RepoName
 from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, policy
 from tests.replica.virtual import Course
@@ -229,3 +230,44 @@ def test_a_search_takes_a_request_for_a_hundred_files_and_the_next_takes_none():
     assert "cut" in world.answers[1]
     paths = [entry.path for entry in world.world.journal if isinstance(entry, Requested)]
     assert (paths.count("/graphql"), sum("/git/trees/" in path for path in paths)) == (3, 1)
+
+
+class RestartedWorld(World):
+    """Its crew takes ten seconds for the planner's step, and as long to finish."""
+
+    def __init__(self, **keys):
+        super().__init__(**keys)
+        self.course = replace(self.course, drafting=Duration(10_000))
+
+    async def _plan(self, job):
+        if job.done:
+            return (), Finished((), Engine.CREW, proposal=Proposal(tuple(self.issues), ()))
+        _, finished = await super()._plan(job)
+        return (Step("planner", json_text(finished.proposal)),), finished
+
+
+def test_after_a_restart_only_the_issues_that_quote_private_code_are_dropped():
+    world = RestartedWorld(trust=JOINED)
+    world.write("Vault", {"pricing/fees.py": FEES})
+    world.questions = [ask_files(Lookup.FILE, "Vault", "pricing/fees.py")]
+    world.issues = [
+        propose("N1", "WAZAA", "Show a price", "Show what a buyer pays."),
+        propose("N2", "WAZAA", "Draw a badge", "As in compute_margin."),
+    ]
+    world.rewrite("anna", PRIVATE_PLAN, "Sell gift cards.")
+    world.say("anna", PRIVATE_PLAN, "/ecos split")
+    world.wait(Duration(15_000))
+    assert "Show a price" not in str(world.said(PRIVATE_PLAN))
+    world.write("Vault", {"pricing/fees.py": "pass"})
+
+    world.die()
+    world.wait(Duration(60_000))
+
+    proposal = world.said(PRIVATE_PLAN)[-1]
+    assert [issue.key for issue in world.issues if issue.title in proposal] == ["N1"]
+
+
+def test_the_result_of_a_search_shows_its_words():
+    world = World()
+    world.split(PUBLIC_PLAN, [Question(Lookup.SEARCH, "paper vouchers")])
+    assert world.answers[0]["words"] == "paper vouchers"

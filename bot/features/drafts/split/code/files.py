@@ -46,14 +46,14 @@ class CodeFiles:
         self._requests_left = SPLIT_REQUESTS
 
     async def check_out(
-        self, repo: RepoId, installation: InstallationId, name: RepoName
+        self, repo: RepoId, installation: InstallationId, name: RepoName, commit: str | None = None
     ) -> Checkout:
-        """Return the repository as it was when this split first asked for it."""
+        """Return the repository as it was when this split first asked for it, which may have been for ``commit``."""
         if repo not in self._checkouts:
             send = self._context.send
-            commit = tree.read_newest_commit(
-                await send(tree.newest_commit_call(installation, name))
-            )
+            if commit is None:
+                newest = await send(tree.newest_commit_call(installation, name))
+                commit = tree.read_newest_commit(newest)
             listed = Tree({})
             if commit is not None:
                 listed = tree.read_tree(await send(tree.tree_call(installation, name, commit)))

@@ -17,6 +17,8 @@ from bot.features.drafts.split.code.quotes import (
     find_code,
     find_code_blocks,
 )
+from bot.features.drafts.split.code.readings import Reading
+from bot.github.writes.marker import digest
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
@@ -42,6 +44,7 @@ class CodeTools:
     """For one split of ``plan``. ``seen``: the texts that the crew got, by repository.
 
     ``unshared``, ``unavailable``: the repositories whose files it asked for and may not see, or GitHub did not give.
+    ``readings``: how it got ``seen``.
     """
 
     def __init__(self, plan: IssueId, context: Context, audience: Callable[[], Audience]) -> None:
@@ -50,16 +53,17 @@ class CodeTools:
         self._audience = audience
         self._files = CodeFiles(context)
         self.seen: defaultdict[RepoId, list[str]] = defaultdict(list)
+        self.readings: list[Reading] = []
         self.unshared: set[RepoId] = set()
         self.unavailable: set[RepoId] = set()
 
-    async def check_out(self, repo: RepoId) -> Checkout | None:
+    async def check_out(self, repo: RepoId, commit: str | None = None) -> Checkout | None:
         """Return the files of ``repo``, if the plan's readers may see them. Raises Outage."""
         state = self._context.state
         home = state.repositories[repo]
         if home.installation is None or not may_show_code(state, repo, self._plan.repo):
             return None
-        return await self._files.check_out(repo, home.installation, home.snapshot.name)
+        return await self._files.check_out(repo, home.installation, home.snapshot.name, commit)
 
     async def answer(self, lookup: Lookup, asked: FileQuestion) -> Answer:
         """Answer one of the tools for files. Raises Outage."""
@@ -67,33 +71,44 @@ class CodeTools:
         repo = repo or verify.repository_named(asked.repository, self._audience())
         if repo is None:
             return {**_NO_REPOSITORY}
-        tools = {
-            Lookup.README: self._read_readme,
-            Lookup.FILES: self._list_files,
-            Lookup.CODE: self._search_code,
-            Lookup.FILE: self._read_file,
-        }
         try:
             checkout = await self.check_out(repo)
-            answer = await tools[lookup](checkout, asked) if checkout else None
+            answer = await self._look_up(checkout, lookup, asked) if checkout else {}
         except Outage:
             self.unavailable.add(repo)
             raise
-        if answer is None or not may_show_code(self._context.state, repo, self._plan.repo):
+        if checkout is None or not may_show_code(self._context.state, repo, self._plan.repo):
             self.unshared.add(repo)
             return {**_NOT_SHARED}
         if "error" in answer:
             return answer
-        self.seen[repo] += (str(text) for key, text in answer.items() if "untrusted" in key)
-        self.seen[repo] += [str(answer["path"])] if "path" in answer else []
-        if lookup is Lookup.FILES:
-            self.seen[repo] += views.read_listed_paths(str(answer.get("untrusted_text", "")))
+        texts = _list_texts(lookup, answer)
+        self.seen[repo] += texts
+        self.readings.append(Reading(repo, checkout.commit, lookup, asked, digest(repr(texts))))
         return {"repository": self._audience().repository(repo), **self._warn(repo), **answer}
 
-    def make_guard(self, brief: Brief, *, is_resumed: bool) -> Callable[[str, RepoId], bool]:
+    async def read_again(self, readings: Iterable[Reading]) -> bool:
+        """Add to ``seen`` what the crew got before a restart. Return whether GitHub gave all of it again."""
+        for reading in readings:
+            if reading.repo not in self._context.state.repositories:
+                return False
+            try:
+                checkout = await self.check_out(reading.repo, reading.commit or None)
+                if checkout is None:
+                    return False
+                answer = await self._look_up(checkout, reading.lookup, reading.asked)
+            except Outage:
+                return False
+            texts = _list_texts(reading.lookup, answer)
+            if digest(repr(texts)) != reading.digest:
+                return False
+            self.seen[reading.repo] += texts
+        return True
+
+    def make_guard(self, brief: Brief, *, knows_all: bool) -> Callable[[str, RepoId], bool]:
         """Return a test whether a text has code that the crew saw and a repository's readers may not. For any thread.
 
-        If ``is_resumed``, what the crew saw is unknown, so no text may go where less code may be seen than at the plan.
+        Unless it ``knows_all`` that the crew saw, no text may go where less code may be seen than at the plan.
         """
         state, plan = self._context.state, self._plan.repo
         seen = [(repo, tuple(texts)) for repo, texts in self.seen.items()]
@@ -121,11 +136,20 @@ class CodeTools:
             return not all(may_show_code(state, repo, where) for repo in readable)
 
         def quotes_code(text: str, where: RepoId) -> bool:
-            if is_resumed and brief.reads_code and sees_less(where):
+            if not knows_all and brief.reads_code and sees_less(where):
                 return True
             return collect(where).is_quoted_in(text)
 
         return quotes_code
+
+    async def _look_up(self, checkout: Checkout, lookup: Lookup, asked: FileQuestion) -> Answer:
+        tools = {
+            Lookup.README: self._read_readme,
+            Lookup.FILES: self._list_files,
+            Lookup.CODE: self._search_code,
+            Lookup.FILE: self._read_file,
+        }
+        return await tools[lookup](checkout, asked)
 
     def _warn(self, repo: RepoId) -> Answer:
         audience = self._audience()
@@ -177,6 +201,16 @@ class CodeTools:
             return {**_WITHHELD}
         shown = await self._context.in_thread(partial(views.show_text, text, first))
         return {"path": path, **shown} if shown else {**_WITHHELD}
+
+
+def _list_texts(lookup: Lookup, answer: Answer) -> list[str]:
+    """List the contents and paths of files in ``answer``."""
+    texts = [str(text) for key, text in answer.items() if "untrusted" in key]
+    if "path" in answer:
+        texts.append(str(answer["path"]))
+    if lookup is Lookup.FILES:
+        texts += views.read_listed_paths(str(answer.get("untrusted_text", "")))
+    return texts
 
 
 def _clean_path(path: str) -> str:
