@@ -24,7 +24,7 @@ from bot.features.drafts.inbounds import CrewReported
 from bot.features.drafts.messages import DraftingConfirmed
 from bot.features.drafts.research.bibliography import TEXTS
 from bot.features.drafts.research.references import references, unread
-from bot.features.drafts.texts import why_failed
+from bot.features.drafts.texts import has_boxes, why_failed
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import LIST_JOBS
@@ -107,6 +107,8 @@ def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str 
         reply["message"] = replies.reply(messages, ledger.audience())
     if (proposal := section_in(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _outcome(SyncOutcome.PROPOSED, draft)}
+        if words[0] == "split" and not has_boxes(proposal.content):
+            reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
     if isinstance(report[0], CrewReported):
         reply["message"] = "\n\n".join((*_failure(report[0], reply), reply["message"]))
     return {**reply, "ok": not any(message.failed for message in messages)}

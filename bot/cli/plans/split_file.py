@@ -47,7 +47,12 @@ def split_file(
     item = as_operator(environment, WRITE, FileConfirmed(file, preview))
     show(f"{item} is the file's master issue.", err=True)
     if_empty = "The issue is updated. The file has no new work." if preview.issue else ""
-    return {**docs(environment, ("split", item, *words[1:]), if_empty=if_empty), "item": item}
+    reply = docs(environment, ("split", item, *words[1:]), if_empty=if_empty)
+    if not reply["ok"]:
+        again = join((program_name(), "split", item))
+        written = f"{item} has the file's text, but no new proposal. `{again}` asks for one."
+        reply["message"] = f"{reply['message']}\n\n{written}"
+    return {**reply, "item": item}
 
 
 def _describe(file: FileNamed, preview: Preview) -> Iterator[str]:

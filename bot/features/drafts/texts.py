@@ -1,5 +1,6 @@
 """What ecos writes in threads about drafts."""
 
+import re
 from collections.abc import Iterator
 
 from bot.features.drafts.messages import (
@@ -65,12 +66,19 @@ def _proposed(message: DraftProposed, audience: Audience) -> str:
     fault = draft.fault and say.template_used(why=say.why_failed(fault=draft.fault.value))
     if draft.purpose is Purpose.SPLIT:  # its own text says what made it
         fault = None
-        judge = say.judge_split(draft=name, name=audience.name(draft.item))
+        judge = say.judge_split(
+            draft=name, name=audience.name(draft.item), has_boxes=has_boxes(body)
+        )
     if draft.is_update:
         judge = Markdown(f"{say.why_update()} {judge}")
     return (
         f"{with_section('', DRAFT, body)}\n\n---\n<sub>{f'{fault} ' if fault else ''}{judge}</sub>"
     )
+
+
+def has_boxes(proposal: str) -> bool:
+    """Tell whether the proposal of a split has anything to approve: each issue and dependency has a box."""
+    return re.search(r"^ *(?:[-+*]|[0-9]+[.)]) +\[[ xX]\]", proposal, re.MULTILINE) is not None
 
 
 def _settled(message: DraftSettled, audience: Audience) -> str:

@@ -73,8 +73,10 @@ def test_the_open_issues_of_finished_cancelled_and_reworded_rows_are_listed():
     changed = PLAN.replace("- | À faire", "- | ✅ Terminé").replace("T1 | À faire", "T1 | Annulé")
     world.rewrite("anna", HERE, changed.replace("un reçu", "un ticket") + MARK_OF_FILE)
 
-    done, cancelled, reworded = world.tell("/ecos split").split("\n- ")[1:]
+    proposal = world.tell("/ecos split")
 
+    done, cancelled, reworded = proposal.split("\n- ")[1:]
+    assert ("/ecos approve" in proposal, "/ecos reject" in proposal) == (False, True)
     assert ("#32" in done, "is done" in done) == (True, True)
     assert ("#33" in cancelled, "as not planned" in cancelled) == (True, True)
     assert ("#21" in reworded, "`T3 Afficher un ticket`" in reworded) == (True, True)
