@@ -7,7 +7,7 @@ from functools import partial
 
 from bot.dashboard.page import Data, Forbidden, NotFound, Parts, Request, Viewer, iso
 from bot.dashboard.starting.offers import act_as_operator, list_issues_to_request, may_run
-from bot.dashboard.starting.plan_files import find_file
+from bot.dashboard.starting.plan_files import REFUSALS, find_file
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
@@ -16,6 +16,7 @@ from bot.features.claims.runs.facts import LimitsCalled
 from bot.features.claims.runs.limits import is_base_failing
 from bot.features.claims.runs.service.requesting import TextNotApproved, is_plan, request_run
 from bot.features.drafts.handlers import JUDGING
+from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.service.writing import RIGHT, split_file
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.table import OPEN
@@ -191,8 +192,11 @@ async def _split_file(viewer: Viewer, request: Request) -> str:
     assert viewer.user is not None
     repo, path = find_file(viewer, request.form)
     if not (await viewer.role(repo)).covers(RIGHT):
-        raise Forbidden(message("To split a file, you need write rights in its repository."))
-    item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
+        raise Forbidden(REFUSALS[Reason.NO_RIGHT])
+    try:
+        item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
+    except FileRefused as refusal:
+        raise UserMistake(REFUSALS[refusal.reason]) from None
     return f"/issues/{target(viewer, item)}"
 
 

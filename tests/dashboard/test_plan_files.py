@@ -5,9 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from bot.lab.sandbox import acts
+from bot.features.plan_finder.facts import FILE_LISTS
+from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits
+from bot.record.text import Place
 from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
@@ -103,3 +105,38 @@ def test_it_costs_one_request_for_each_push_and_none_for_a_restart(polls):
     write(harness, WAZAA, "ROADMAP.md", None)
     assert list_paths(Visitor(harness, "anna")) == []
     assert sum(request.effect is not None for request in list_requests(harness)) == writes
+
+
+def test_a_refusal_is_french_on_the_french_dashboard():
+    harness = start(policy=replace(policy(), language=Language("fr")))
+    write(harness, VAULT, "PRD/notes.md", "Rien que des mots.")
+    operator = with_key(harness)
+    (row,) = operator.json("/plan-files")["files"]["rows"]
+
+    form = form_in(operator.html(row["split"]), "/actions/split-file")
+    refusal = operator.post("/actions/split-file", **form)
+
+    assert (refusal.status_code, "ne ressemble pas à un plan" in refusal.text) == (400, True)
+
+
+def test_paths_are_only_in_texts_that_are_erased_with_their_repository():
+    harness = start()
+    write(harness, VAULT, "PRD/Geheimnis.md")
+    history, place = harness.history, Place(harness.id("Vault#7").repo)
+    texts = history.texts_at(place, history.head().index, 1_000)
+
+    assert "Geheimnis" not in repr([*history.read()]) + repr(FILE_LISTS.of(harness.state))
+    assert any("Geheimnis" in history.text(text) for text in texts)
+
+
+def test_a_new_master_issue_is_known_at_once_without_its_webhook():
+    harness = start()
+    write(harness, WAZAA, "ROADMAP.md")
+    anna = Visitor(harness, "anna")
+    (row,) = anna.json("/plan-files")["files"]["rows"]
+    form = form_in(anna.html(row["split"]), "/actions/split-file")
+    harness.world.faults = faults.FaultPlan(drop_next=1)
+    began = harness.now
+
+    assert anna.post("/actions/split-file", **form).status_code == 303
+    assert harness.now - began < 10_000  # of the simulated clock

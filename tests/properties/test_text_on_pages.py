@@ -1,5 +1,6 @@
 """Hostile titles, names, notes and URLs stay text on every page: in HTML, SVG and JSON."""
 
+import json
 from html.parser import HTMLParser
 from urllib.parse import urlencode
 from xml.etree import ElementTree as ET
@@ -11,13 +12,13 @@ from bot.dashboard import render
 from bot.dashboard.actions import ACTIONS
 from bot.dashboard.pages.masters import VIEWS
 from bot.dashboard.web import all_pages
-from bot.features.plan_finder.facts import FILE_LISTS, FileList
+from bot.features.plan_finder.facts import FileList, PlanFilesListed
 from bot.features.sessions.yjs.update import decode
 from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.session import NoteKind, SessionId
 from bot.state.feature_tables.claims import CLAIMS, Holder
-from bot.vocabulary import Language
+from bot.vocabulary import IssueId, Language
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -89,6 +90,11 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
     harness.says("anna", CHORE, "Depends on #32")
     for where in (PLAN, CHORE):
         harness.does(acts.EditIssue, "anna", where, f"{text}.")
+    repository = IssueId(harness.id(CHORE).repo, 0)
+    paths = harness.log_calls.text(json.dumps([f"PRD/{text}.md"]), repository)
+    listed = PlanFilesListed(repository, FileList(harness.now, paths.id))
+    harness.run(harness.log_calls.send("plan-files", listed, (paths,)))
+    harness.flow()
     # GitHub allows no such login, but no page may rely on that.
     item = harness.id(CHORE)
     CLAIMS.put(
@@ -97,7 +103,6 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
         replace(CLAIMS.of(harness.state)[item], holder=Holder(text)),
         harness.state.applied,
     )
-    FILE_LISTS.put(harness.state, item.repo, FileList(harness.now, (f"PRD/{text}.md",)), None)
     anna = Visitor(harness, "anna")
     edit = next(one for one in anna.json("/deliveries")["deliveries"] if "anna: " in one["what"])
     examples: list[Values] = [of_item(PLAN), {"session": session}, {"cause": edit["cause"]}]

@@ -9,7 +9,8 @@ from bot.cli.client.targets import of_checkout, target_of
 from bot.config.plain_text import NotText, read_text, unquoted
 from bot.errors import Misconfigured, UserMistake
 from bot.features.drafts.plan_files.arguments import FileNamed
-from bot.features.drafts.plan_files.plan_text import build_plan_text, refuse
+from bot.features.drafts.plan_files.plan_text import build_plan_text
+from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 
 _ADDRESS = re.compile(
     r"(?P<repository>(?:https?://[^/]+|[\w-]+\.[\w.-]+)/[^/]+/[^/]+)/(?:blob|raw|blame|edit|tree)/"
@@ -52,14 +53,16 @@ def name_file(argument: str, repository: str | None, host: str) -> FileNamed:
 def _read_local(argument: str, repository: str | None, host: str) -> FileNamed:
     if repository is None:
         advice = "add --repository NAME for a file of this machine, or write REPO:PATH"
-        raise refuse(argument, advice)
+        raise FileRefused(argument, Reason.NOT_FOUND, advice)
     file = Path(os.path.realpath(os.path.expanduser(argument)))  # noqa: PTH111 these never raise
     try:
         content = read_text(file)
     except OSError as error:
-        raise refuse(argument, error.strerror or "it cannot be read") from None
+        raise FileRefused(
+            argument, Reason.NOT_FOUND, error.strerror or "it cannot be read"
+        ) from None
     except NotText as error:
-        raise refuse(argument, str(error)) from None
+        raise FileRefused(argument, Reason.NO_TEXT, str(error)) from None
     # A folder may give the plan its title, but the home folder has the user's login.
     folder = "" if file.parent == Path.home().resolve() else file.parent.name
     plan = build_plan_text(Path(folder, file.name).as_posix(), content)

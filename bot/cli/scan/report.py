@@ -108,7 +108,7 @@ class Report:
         repositories, pages = self._state.repositories, self._audience.pages
         return [
             describe_file(repositories[repo].snapshot.name, path, pages)
-            for repo, path in list_files(self._state, self._repos)
+            for repo, path in list_files(self._state, self._repos, self._audience.words)
         ]
 
     def _list_attention(self, served: Audience | None) -> list[Data]:

@@ -11,7 +11,7 @@ from bot.cli.scan.github import ReadOnly
 from bot.cli.scan.repositories import Found, Repositories
 from bot.config.repository_file import config_file
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
-from bot.features.plan_finder.listing import fetch_change, is_listed
+from bot.features.plan_finder.listing import is_listed, update_list
 from bot.github.files.contents import contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
@@ -183,11 +183,10 @@ class Scanner:
     async def list_plan_files(self, repo: RepoId) -> None:
         """Log its plan files, unless nobody has pushed since they were listed."""
         pushed_at = self._scanned[repo].pushed_at
-        if is_listed(repo, pushed_at, self.state):
+        if is_listed(repo, pushed_at, self.context):
             return
         async with self._room:
-            if change := await fetch_change(repo, pushed_at, self.state, self.send):
-                await self.say(change)
+            await update_list(repo, pushed_at, self.context, self.send, salt())
 
     async def end(self, entries: Entries, complete: Instant, plans: Iterable[int] = ()) -> None:
         """Log what was read of a repository, and whose titles an agent may be shown."""

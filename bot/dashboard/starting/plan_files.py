@@ -5,16 +5,46 @@ from urllib.parse import urlencode
 
 from bot.dashboard.cache import Cache
 from bot.dashboard.page import Data, NotFound, Parts, Viewer
+from bot.dashboard.translation import message
 from bot.features.drafts.plan_files.master_issue import list_master_issues, make_key
+from bot.features.drafts.plan_files.refusal import Reason
 from bot.features.drafts.plan_files.service.writing import RIGHT
 from bot.features.plan_finder.report import describe_file, list_files
 from bot.vocabulary import IssueId, RepoId
 
 PAGE = "/plan-files"
+REFUSALS = {
+    Reason.NO_RIGHT: message("To split a file, you need write rights in its repository."),
+    Reason.NOT_FOUND: message("ecos cannot find this file any more. Go back and reload the list."),
+    Reason.TOO_LARGE: message("This file is larger than 1 MB. Divide it into several plans."),
+    Reason.NO_TEXT: message(
+        "This file is no text that ecos can read. Save it as UTF-8, and push it again."
+    ),
+    Reason.NO_PLAN: message(
+        "This file does not look like a plan. A plan has a checklist, or a table or numbered steps "
+        "under a heading such as “Tasks”. A template or a decision is none."
+    ),
+    Reason.ISSUE_MOVED: message(
+        "The master issue of this file has moved to another repository. Use `ecos split`."
+    ),
+    Reason.ISSUE_CLOSED: message(
+        "The master issue of this file is closed. Reopen it, or close it as not planned to start anew."
+    ),
+    Reason.ISSUE_TOO_LONG: message(
+        "The master issue of this file would get too long. Shorten what was added there."
+    ),
+    Reason.CHANGED: message(
+        "The master issue of this file has just changed. Try again in a minute."
+    ),
+    Reason.NOT_WRITTEN: message(
+        "The master issue could not be written. `ecos split` with this file says why."
+    ),
+}
+"""What the Split button says if a file is refused."""
 
 
 def list_visible_files(viewer: Viewer) -> list[tuple[RepoId, str]]:
-    return list_files(viewer.audience.state, viewer.sees)
+    return list_files(viewer.audience.state, viewer.sees, viewer.audience.words)
 
 
 def find_file(viewer: Viewer, fields: Mapping[str, str]) -> tuple[RepoId, str]:

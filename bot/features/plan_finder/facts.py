@@ -1,5 +1,6 @@
 """Keeps the list of each repository's plan files in the state."""
 
+import json
 from enum import StrEnum
 
 from bot.frozen import dataclass
@@ -8,10 +9,11 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.text import Words
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Index, Instant, IssueId, RepoId
+from bot.vocabulary import Index, Instant, IssueId, RepoId, TextId
 
 
 class Gap(StrEnum):
@@ -25,11 +27,20 @@ class Gap(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FileList:
-    """The plan files on a default branch. ``pushed_at``: GitHub's time of the last push before they were listed."""
+    """The plan files on a default branch. ``pushed_at``: GitHub's time of the last push before they were listed.
+
+    ``paths``: a text with their list as JSON, which is erased with the repository; ``None`` if there is no file.
+    """
 
     pushed_at: Instant
-    paths: tuple[str, ...] = ()
+    paths: TextId | None = None
     gap: Gap | None = None
+
+    def read_paths(self, words: Words) -> list[str]:
+        """Return the paths; none once they are erased."""
+        text = words(self.paths) if self.paths else None
+        paths: list[str] = json.loads(text or "[]")
+        return paths
 
 
 FILE_LISTS = FeatureTable("plan-file-lists", RepoId, FileList, whole=True)
@@ -65,7 +76,7 @@ def _describe_inbound(inbound: PlanFilesListed, say: LogText) -> str:
 
 
 def _describe_fact(fact: PlanFilesObserved, say: LogText) -> str:
-    return f"plan files in {say.repository(fact.repo)}: {len(fact.files.paths)}"
+    return f"the plan files of {say.repository(fact.repo)} are known"
 
 
 FOLD = Fold(PlanFilesObserved, _store_list)

@@ -5,13 +5,15 @@ from typing import Any
 from urllib.parse import quote
 
 from bot.features.plan_finder.facts import FILE_LISTS, FileList
+from bot.record.text import Words
 from bot.state.model import State
 from bot.vocabulary import RepoId, RepoName
 
 
-def list_files(state: State, repos: Collection[RepoId]) -> list[tuple[RepoId, str]]:
+def list_files(state: State, repos: Collection[RepoId], words: Words) -> list[tuple[RepoId, str]]:
     """Return the repository and the path of each file. The repository with the latest push comes first."""
-    return [(repo, path) for repo, files in _find_lists(state, repos) for path in files.paths]
+    lists = _find_lists(state, repos)
+    return [(repo, path) for repo, files in lists for path in files.read_paths(words)]
 
 
 def describe_file(repo: RepoName, path: str, pages: str) -> dict[str, Any]:

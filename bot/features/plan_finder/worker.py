@@ -1,7 +1,7 @@
 """Lists the plan files of each repository that was pushed to, if a dashboard shows them."""
 
 from bot.errors import Outage
-from bot.features.plan_finder.listing import fetch_change, is_listed
+from bot.features.plan_finder.listing import is_listed, update_list
 from bot.github import changes, listing, reader
 from bot.github.changes import PushedRepository
 from bot.github.objects import instant
@@ -12,7 +12,6 @@ from bot.orchestrator.runtime.freshness import can_change
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import Inbound, InstallationChanged, Pushed, RepositorySnapshot, Source
-from bot.record.payload import Received
 from bot.vocabulary import FOREVER, HOUR, Instant, RepoId
 
 KEY = "plan files"
@@ -77,9 +76,7 @@ class PlanFinder(FeatureWorker):
         pushes = await self._fetch_pushes()
         for repo in sorted(pushes, key=lambda repo: (self._failed.get(repo, 0), repo)):
             pushed_at = pushes[repo]
-            is_known = self._asked.get(repo) == pushed_at or is_listed(
-                repo, pushed_at, context.state
-            )
+            is_known = self._asked.get(repo) == pushed_at or is_listed(repo, pushed_at, context)
             if can_change(repo, context.state) and (repo in self._pushed or not is_known):
                 await self._list_files(repo, pushed_at)
 
@@ -88,17 +85,13 @@ class PlanFinder(FeatureWorker):
         context = self._context
         self._pushed.discard(repo)
         try:
-            change = await fetch_change(repo, pushed_at, context.state, self._send)
+            await update_list(repo, pushed_at, context, self._send, self._around.salt())
         except Outage:
             self._pushed.add(repo)
             self._failed[repo] = context.now
             raise
         self._asked[repo] = pushed_at
         self._failed.pop(repo, None)
-        if change is not None:
-            cause = f"plan-files:{repo}:{context.state.applied}"
-            await context.propose(Received(change), cause)
-            await context.decided(cause)
 
     async def _fetch_pushes(self) -> dict[RepoId, Instant]:
         """Return when each repository was last pushed to. Raises Outage."""

@@ -3,9 +3,9 @@
 import re
 from pathlib import PurePosixPath
 
-from bot.errors import UserMistake
 from bot.features.drafts.plan_files.arguments import PlanText
 from bot.features.drafts.plan_files.defusing import defuse, defuse_title
+from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits, keep_outline
 from bot.features.drafts.split.plan_header import is_plan
 from bot.github.writes.marker import digest
@@ -38,17 +38,14 @@ def build_plan_text(path: str, content: str) -> PlanText:
     if is_cut:
         text = defuse(cut_to_fit(text))
     if not is_plan(text):
-        raise refuse(
+        raise FileRefused(
             path,
+            Reason.NO_PLAN,
             "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
             'under a heading such as "Tasks". A template or a decision is none',
         )
     title = plain(defuse_title(_choose_title(PurePosixPath(path), content)), LONGEST_TITLE)
     return PlanText(title, text, version, is_outline, is_cut)
-
-
-def refuse(path: str, why: str) -> UserMistake:
-    return UserMistake(f"Nothing was written for {plain(path, TITLE_LIMIT)}: {why}")
 
 
 def _choose_title(path: PurePosixPath, content: str) -> str:

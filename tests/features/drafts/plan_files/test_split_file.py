@@ -113,6 +113,18 @@ async def test_a_file_becomes_a_master_issue_once_and_a_change_proposes_only_wha
         assert len(parts) == 2
 
 
+async def test_a_wish_without_a_model_says_that_the_master_issue_was_written(tmp_path, capfd):
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.WriteFile, "plan.md", PLAN)
+
+        code, said = await it.split("api:plan.md", "make it one issue", "--yes")
+
+        assert (code, len(it.list_own_issues())) == (1, 1)
+        assert "need a language model" in said
+        assert "Nothing was changed" not in said
+        assert "shop/api#1 has the file's text" in said
+
+
 async def test_who_may_not_write_gets_no_issue_and_agents_have_no_such_operation():
     async def role(repo):
         return Permission.TRIAGE
@@ -206,9 +218,8 @@ async def test_after_a_restore_a_changed_file_updates_the_issue_that_the_backup_
             shutil.rmtree(data)
             shutil.copytree(backup, data)
             file.write_text(text, "utf-8")
-            async with lived_in(life) as replica:
+            async with lived_in(life):
                 assert await asyncio.to_thread(main, arguments, life.environment) == 0
-                await settled(life, replica)
 
     (master,) = (issue for issue in life.world.store.issues.values() if issue.title == "Gift cards")
     assert "Print a voucher" in master.body
@@ -238,6 +249,7 @@ async def test_a_files_issue_is_a_plan_from_the_start_and_no_new_work_is_no_fail
         await it.act(acts.WriteFile, "plan.md", PLAN.replace("[ ] Show", "[X] Show"))
         code, said = await it.split("api:plan.md", "--yes")
         assert (code, "#3" in said, "is done" in said) == (0, True, True), said
+        assert ("ecos approve" in said, "ecos reject" in said) == (False, True), said
 
 
 @long

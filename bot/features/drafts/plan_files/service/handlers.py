@@ -4,7 +4,7 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.features.drafts.plan_files.arguments import FileConfirmed, FileNamed, Preview
 from bot.features.drafts.plan_files.master_issue import PlanFile, find_master_issue
-from bot.features.drafts.plan_files.plan_text import refuse
+from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.service.reading import read_plan_file
 from bot.features.drafts.plan_files.service.writing import check_open, write_master_issue
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
@@ -22,7 +22,9 @@ async def write_confirmed(calls: Calls, caller: Caller, confirmed: FileConfirmed
     """Write what the operator has seen, and return the issue's name. Raises UserMistake or Outage."""
     file = await _read(caller, confirmed.file)
     if _describe(caller, file) != confirmed.preview:
-        raise refuse(file.path, "the file or its issue has changed meanwhile. Ask again")
+        raise FileRefused(
+            file.path, Reason.CHANGED, "the file or its issue has changed meanwhile. Ask again"
+        )
     return str(caller.name(await write_master_issue(calls, KEY_HOLDER, file)))
 
 

@@ -5,7 +5,8 @@ from collections.abc import Iterator
 
 from bot.config.plain_text import NotText, decoded
 from bot.features.drafts.plan_files.master_issue import PlanFile
-from bot.features.drafts.plan_files.plan_text import build_plan_text, refuse
+from bot.features.drafts.plan_files.plan_text import build_plan_text
+from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.github.files.contents import MOST_SENT, contents_call, read_contents
 from bot.github.files.tree import newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
@@ -22,9 +23,13 @@ async def read_plan_file(
     """``has_ref``: ``path`` begins with a branch, tag or commit. Raises UserMistake or Outage."""
     name, installation = home.snapshot.name, home.installation
     if installation is None:
-        raise refuse(path, f"ecos is not installed in {name}")
+        raise FileRefused(path, Reason.NOT_FOUND, f"ecos is not installed in {name}")
     if {"", ".", ".."}.intersection(path.split("/")):
-        raise refuse(path, "write the path from the repository's root, such as plans/cards.md")
+        raise FileRefused(
+            path,
+            Reason.NOT_FOUND,
+            "write the path from the repository's root, such as plans/cards.md",
+        )
     for ref, file_path in _list_readings(path) if has_ref else ((None, path),):
         commit = read_newest_commit(await github.send(newest_commit_call(installation, name, ref)))
         if commit is None:
@@ -35,8 +40,10 @@ async def read_plan_file(
         if data is not None:
             plan = await asyncio.to_thread(build_plan_text, file_path, _decode(file_path, data))
             return PlanFile(plan, file_path, target, home.snapshot.id, commit)
-    raise refuse(
-        path, f"{name} has no such file. Check upper and lower case, and that it is pushed"
+    raise FileRefused(
+        path,
+        Reason.NOT_FOUND,
+        f"{name} has no such file. Check upper and lower case, and that it is pushed",
     )
 
 
@@ -49,8 +56,8 @@ def _list_readings(path: str) -> Iterator[tuple[str, str]]:
 
 def _decode(path: str, data: bytes) -> str:
     if len(data) > MOST_SENT or data == bytes(MOST_SENT):
-        raise refuse(path, f"it is larger than {MOST_SENT:,} bytes")
+        raise FileRefused(path, Reason.TOO_LARGE, f"it is larger than {MOST_SENT:,} bytes")
     try:
         return decoded(data)
     except NotText as error:
-        raise refuse(path, str(error)) from None
+        raise FileRefused(path, Reason.NO_TEXT, str(error)) from None

@@ -3,14 +3,14 @@
 from collections.abc import Awaitable, Callable
 
 from bot.api.calls import Calls
-from bot.errors import Outage, UserMistake
+from bot.errors import Outage
 from bot.features.drafts.plan_files.master_issue import (
     MasterIssue,
     PlanFile,
     find_master_issue,
     write_description,
 )
-from bot.features.drafts.plan_files.plan_text import refuse
+from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.rules import PlanFileRead
 from bot.features.drafts.plan_files.service.reading import read_plan_file
 from bot.github import reader
@@ -39,12 +39,14 @@ async def split_file(calls: Calls, by: Actor, role: Role, repo: RepoId, path: st
     ``role`` returns that of the person ``by``. Raises UserMistake or Outage.
     """
     if not (await role(repo)).covers(RIGHT):
-        raise refuse(path, "that needs write rights in its repository")
+        raise FileRefused(path, Reason.NO_RIGHT, "that needs write rights in its repository")
     state = calls.replica.state
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
     issue = find_master_issue(file, state, calls.ports.history.text)
     if issue is not None and issue.item.repo != repo:
-        raise refuse(path, "its issue has moved to another repository. Use `ecos split`")
+        raise FileRefused(
+            path, Reason.ISSUE_MOVED, "its issue has moved to another repository. Use `ecos split`"
+        )
     if issue is not None and issue.mark.version == file.plan.version:
         return issue.item
     item = await write_master_issue(calls, by, file)
@@ -66,7 +68,11 @@ def check_open(issue: MasterIssue, file: PlanFile, state: State) -> None:
     """Raises UserMistake if ``issue`` is closed."""
     if state.items[issue.item].state is not ItemState.OPEN:
         advice = "Reopen it, or close it as not planned to start anew"
-        raise refuse(file.path, f"its issue {ref_of(state, issue.item)} is closed. {advice}")
+        raise FileRefused(
+            file.path,
+            Reason.ISSUE_CLOSED,
+            f"its issue {ref_of(state, issue.item)} is closed. {advice}",
+        )
 
 
 async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
@@ -84,7 +90,9 @@ async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
         receipt = await _submit(calls, by, file, issue)
         if receipt.text is None:
             name = ref_of(calls.replica.state, issue.item)
-            raise refuse(file.path, f"somebody has just edited {name}. Ask again in a minute")
+            raise FileRefused(
+                file.path, Reason.CHANGED, f"somebody has just edited {name}. Ask again in a minute"
+            )
         await calls.replica.wait_until(lambda: _has_version(find_issue(), file))
     if issue.item not in TRACKED.of(calls.replica.state):
         await calls.decide(CommandSubmitted(issue.item, by, ("track",)))
@@ -119,7 +127,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     written = ItemWritten(
         Source(AGAIN, home.installation, home.snapshot, found.author),
         found.snapshot(item.repo, title.id, body.id),
-        ItemChange.OTHER,
+        ItemChange.OPENED,  # Any other change by ecos is ignored as an echo.
         imported=True,
         marks=found.marks,
     )
@@ -132,15 +140,19 @@ async def _submit(calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | 
     """Put the request into the log, and return the receipt of its write."""
     description = write_description(file, issue, calls.replica.state, calls.ports.pages)
     if len(description) > BODY_LIMIT:
-        raise refuse(file.path, "its issue would get too long. Shorten what was added there")
+        raise FileRefused(
+            file.path,
+            Reason.ISSUE_TOO_LONG,
+            "its issue would get too long. Shorten what was added there",
+        )
     item = issue.item if issue else IssueId(file.target, 0)
     title, body = calls.text(file.plan.title, item), calls.text(description, item)
     request = PlanFileRead(item, by, title.id, body.id, issue.body_id if issue else None)
     cause, refusals = await calls.decide(request, title, body)
     if refusals:
-        raise refuse(file.path, "its issue is gone")
+        raise FileRefused(file.path, Reason.CHANGED, "its issue is gone")
     await calls.replica.wait_until(lambda: [*calls.list_outcomes(cause)])
     outcome = next(calls.list_outcomes(cause))
     if isinstance(outcome, str):
-        raise UserMistake(f"The master issue was not written: {outcome}")
+        raise FileRefused(file.path, Reason.NOT_WRITTEN, outcome)
     return outcome
