@@ -58,6 +58,7 @@ STRINGS = {
     "ConsentChanged.name": "that of a registered agent",
     "ConsentNoted.name": "that of a registered agent",
     "ClaimEnding.login": "an account",
+    "KeptAnswerEnded.cause": "the key of an entry",
     "ClaimLost.login": "an account",
     "ClaimMoved.instance": "a short name of letters and digits, chosen by the agent",
     "QuestionPosted.notified": "accounts",
