@@ -99,6 +99,7 @@ def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
 @example("late write", (6, 6), True)
 @example(LATE_TWICE, (10, 2), False)
 @example("late news", (3, 4), True)
+@example("late news", (7, 12), True)
 def test_of_edits_at_any_moments_none_is_lost_in_silence(
     plan: str, moments: tuple[int, ...], replaced: bool
 ) -> None:
