@@ -12,7 +12,7 @@ from bot.messaging.jsonrpc import Nothing
 
 TOOK_OVER = (
     "This installation goes on. It says so in a comment, and the other one stands back when it reads that.\n"
-    "Commands from before now get no answer here: write again those that have none."
+    "Commands that the other one has not answered get their answer within about five minutes."
 )
 NOTHING_TO_DO = "Nothing to do: this installation does not stand back."
 
