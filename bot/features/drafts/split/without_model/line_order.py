@@ -1,5 +1,6 @@
 """Turns the order of a plan's lines into dependencies among the issues for them. Pure."""
 
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot.text.order.convention import TaskOrder
@@ -17,9 +18,14 @@ class LineOrder:
     ) -> None:
         self._groups = groups
         self._items = items
-        self._group_of: dict[int, Group] = {start: (start,) for start in items if items[start]}
-        self._group_of |= {start: group for group in groups for start in group}
-        everything = sorted(set(self._group_of.values()))
+        new_lines = {start for group in groups for start in group}
+        filed = [(start,) for start in items if items[start] and start not in new_lines]
+        everything = sorted({*filed, *groups})
+        # A model may give one line to several issues, and an issue no line.
+        self._groups_of = defaultdict[int, set[Group]](set)
+        for group in everything:
+            for start in group:
+                self._groups_of[start].add(group)
         self._before = {group: self._find_open(group, order.stated) for group in everything}
         for group in groups:
             # The nearest come first, since they mostly wait for the others.
@@ -58,8 +64,8 @@ class LineOrder:
         while ahead:
             for start in before.get(ahead.pop(), set()) - seen:
                 seen.add(start)
-                if start in self._group_of:
-                    found.add(self._group_of[start])
+                if start in self._groups_of:
+                    found |= self._groups_of[start]
                 else:
                     ahead.append(start)
         return found
