@@ -53,6 +53,7 @@ _OF_STEPS = re.compile(
     r"|etapes|livrables?|feuille de route|chantiers?|jalons"
     r"|sous composants|sub ?components|mise en (?:oeuvre|place)|actions)\b"
 )
+_BARE_STEPS = re.compile(r"\W*(?:steps|[ée]tapes)\W*", re.IGNORECASE)
 _NOT_OF_STEPS = re.compile(
     r"\b(?:goals?|objectives?|objectifs?|roll ?back|retour arriere|architecture|principe?l?e?s|decisions?"
     r"|constraints|contraintes|requirements|exigences|files|fichiers|current|actuel(?:le)?|existant"
@@ -209,9 +210,17 @@ def _lists_steps(place: Place) -> bool:
     for distance, title in enumerate(place.titles):
         if distance and title.level == 1 and not read_phase_name(title):
             return False
+        if _may_introduce_reproduction(title):
+            continue
         if (verdict := _announces_steps(title.line.text[:LONGEST])) is not None:
             return verdict
     return False
+
+
+def _may_introduce_reproduction(title: Place) -> bool:
+    """Whether it is a bare "Steps:", as in a bug report. A document with a title of its own is no such report."""
+    is_in_document = any(outer.level == 1 for outer in title.above)
+    return not (title.is_heading or is_in_document) and bool(_BARE_STEPS.fullmatch(title.line.text))
 
 
 @lru_cache(maxsize=64)
