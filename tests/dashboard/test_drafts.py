@@ -73,6 +73,21 @@ def test_a_split_needs_write_rights_in_each_of_its_repositories() -> None:
     assert (site.filed(), [*OPEN.of(site.state)]) == ([], [])
 
 
+def test_a_split_without_boxes_can_only_be_rejected() -> None:
+    site = split()
+    proposal = site.proposal()
+    site.edit("anna", proposal.id, proposal.body.replace("- [x] ", "- "))
+    site.settle()
+
+    page = Visitor(site, "anna").html(site.page())
+
+    assert (">Approve<" in page, "If you approve" in page, ">Reject<" in page) == (
+        False,
+        False,
+        True,
+    )
+
+
 class PolledSite(PollingHarness, Site):
     """ecos polls with anna's token, and has proposed a split."""
 

@@ -18,6 +18,7 @@ from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.table import OPEN
+from bot.features.drafts.texts import can_be_approved
 from bot.record.draft import Purpose
 from bot.vocabulary import DraftId
 
@@ -45,6 +46,7 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
         "asked": iso(draft.at),
         "url": f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
         "text": text,
+        "can_approve": can_be_approved(draft.purpose, text or ""),
         "version": draft.body if text else None,
         **await in_thread(_shown, text or "", draft.purpose, audience.pages),
     }

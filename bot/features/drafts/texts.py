@@ -81,6 +81,11 @@ def has_boxes(proposal: str) -> bool:
     return re.search(r"^ *(?:[-+*]|[0-9]+[.)]) +\[[ xX]\]", proposal, re.MULTILINE) is not None
 
 
+def can_be_approved(purpose: Purpose, proposal: str) -> bool:
+    """Tell whether ``proposal`` has anything to approve."""
+    return purpose is not Purpose.SPLIT or has_boxes(proposal)
+
+
 def _settled(message: DraftSettled, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if message.ending is None:
@@ -128,7 +133,9 @@ def _by_time(audience: Audience) -> list[tuple[DraftId, Draft]]:
 def _progress(draft: Draft, audience: Audience) -> Markdown:
     say = TEXTS[audience.language]
     if draft.body is not None:
-        return say.awaiting()
+        proposal = audience.words(draft.body)
+        can_approve = proposal is None or can_be_approved(draft.purpose, proposal)
+        return say.awaiting() if can_approve else say.awaiting_rejection()
     activity = describe_activity(draft, audience.language)
     return say.being_written(steps=len(draft.steps), activity=activity)
 

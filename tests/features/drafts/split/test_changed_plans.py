@@ -77,6 +77,7 @@ def test_the_open_issues_of_finished_cancelled_and_reworded_rows_are_listed():
 
     done, cancelled, reworded = proposal.split("\n- ")[1:]
     assert ("/ecos approve" in proposal, "/ecos reject" in proposal) == (False, True)
+    assert "has nothing to approve" in world.tell("/ecos drafts")
     assert ("#32" in done, "is done" in done) == (True, True)
     assert ("#33" in cancelled, "as not planned" in cancelled) == (True, True)
     assert ("#21" in reworded, "`T3 Afficher un ticket`" in reworded) == (True, True)
