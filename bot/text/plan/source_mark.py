@@ -1,6 +1,6 @@
 """The hidden line by which the master issue of a file is found again, also without the ledger. Pure.
 
-It has only digests, so it tells nothing about a file or a repository that its readers may not see.
+It has only digests and a flag, so it names no file or repository that its readers may not see.
 """
 
 import re
@@ -11,7 +11,7 @@ from bot.text.markdown.blocks import Blocks, line_at, with_plain_ends
 LINE_DIGITS = 5
 _MARK = re.compile(
     r"^<!-- ecos:file (?P<key>[0-9a-f]{20}) (?P<version>[0-9a-f]{20}) "
-    rf"(?P<lines>(?:[0-9a-f]{{{LINE_DIGITS}}}[xo])+) -->[ \t]*$",
+    rf"(?P<lines>(?:[0-9a-f]{{{LINE_DIGITS}}}[xo])+)(?P<archived> archived)? -->[ \t]*$",
     re.MULTILINE,
 )
 
@@ -26,16 +26,21 @@ class WrittenLine:
 
 @dataclass(frozen=True, slots=True)
 class SourceMark:
-    """``key``: stands for the file. ``version``: for its text. ``lines``: those that ecos wrote from that version."""
+    """``key``: stands for the file. ``version``: for its text. ``lines``: those that ecos wrote from that version.
+
+    ``is_archived``: the file is in a folder such as ``archive``.
+    """
 
     key: str
     version: str
     lines: tuple[WrittenLine, ...]
+    is_archived: bool = False
 
 
 def write_mark(mark: SourceMark) -> str:
     lines = "".join(line.digest + ("x" if line.is_ticked else "o") for line in mark.lines)
-    return f"<!-- ecos:file {mark.key} {mark.version} {lines} -->"
+    flag = " archived" if mark.is_archived else ""
+    return f"<!-- ecos:file {mark.key} {mark.version} {lines}{flag} -->"
 
 
 def read_mark(body: str) -> SourceMark | None:
@@ -45,7 +50,7 @@ def read_mark(body: str) -> SourceMark | None:
         return None
     pairs = re.findall(rf"(.{{{LINE_DIGITS}}})(.)", found["lines"])
     lines = tuple(WrittenLine(digest, box == "x") for digest, box in pairs)
-    return SourceMark(found["key"], found["version"], lines)
+    return SourceMark(found["key"], found["version"], lines, bool(found["archived"]))
 
 
 def split_at_mark(body: str) -> tuple[str, str]:

@@ -14,6 +14,7 @@ from bot.state.model import State
 from bot.state.repo_settings import settings_for
 from bot.state.visibility import may_know
 from bot.text.escape import quoted
+from bot.text.plan.paths import is_archived_path
 from bot.text.plan.source_mark import (
     SourceMark,
     read_mark,
@@ -86,7 +87,8 @@ def write_description(file: PlanFile, issue: MasterIssue | None, state: State, p
     repo = issue.item.repo if issue else file.target
     # As a quote, the footer belongs to no section of the plan.
     text = f"{file.plan.text}\n\n> {_name_source(file, repo, state, pages)}"
-    mark = write_mark(SourceMark(file.key, file.plan.version, describe_lines(text)))
+    is_archived = is_archived_path(file.path)
+    mark = write_mark(SourceMark(file.key, file.plan.version, describe_lines(text), is_archived))
     if issue is None:
         return f"{text}\n\n{mark}"
     above, below = split_at_mark(issue.body)

@@ -10,9 +10,8 @@ from bot.text.order.ids import spell_out_ids
 from bot.text.outline import outline
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.paths import is_archived_path
 from bot.text.plan.places import Place, list_body_lines, place_lines
-from bot.text.plan.source_mark import read_mark, split_at_mark
+from bot.text.plan.source_mark import read_mark
 from bot.text.plan.steps import is_ended_status
 from bot.text.relations import folded, grammar
 
@@ -42,8 +41,6 @@ _KIND_OF_PLAN = re.compile(
 _DECISION = re.compile(r"\W*adr\b")
 _PLACEHOLDER = re.compile(r"\[[A-Z]{3,}(?:[ _][A-Z]+)+\]|\{\{.*\}\}")
 """As in the title of a template: "Tasks: [FEATURE NAME]"."""
-_LINKED_FILE = re.compile(r"^> [^\[\n]*\[`([^`\n]+)`\]\(", re.MULTILINE)
-"""The footer of an issue that was made from a file."""
 
 
 def is_plan(source: str) -> bool:
@@ -65,8 +62,8 @@ def has_ended(source: str) -> bool:
     """Whether the plan has a status such as "completed", or is the copy of a file in an archive."""
     if is_ended_status(read_front_matter(source).get("status")):
         return True
-    paths = _LINKED_FILE.findall(split_at_mark(source)[0]) if read_mark(source) else []
-    return any(map(is_archived_path, paths[-1:]))
+    mark = read_mark(source)
+    return mark is not None and mark.is_archived
 
 
 def find_awaited_plans(source: str) -> list[str]:

@@ -261,3 +261,14 @@ async def test_no_issue_of_an_archived_file_is_ticked(tmp_path, capfd):
         _, output = await it.split(f"api:{path}", "--yes")
 
     assert "the plan is archived or closed" in output
+
+
+@long
+async def test_no_issue_of_an_archived_local_file_is_ticked(tmp_path, capfd):
+    file = tmp_path / "archive" / "gift-cards" / "tasks.md"
+    file.parent.mkdir(parents=True)
+    file.write_text(PLAN, "utf-8")
+    async with open_shop(tmp_path, capfd) as it:
+        _, output = await it.split(str(file), "--repository", "api", "--yes")
+
+    assert "the plan is archived or closed" in output

@@ -36,10 +36,7 @@ def test_a_line_that_waits_for_an_id_that_the_plan_lacks_is_not_ticked():
         ("# EPIC-03\n**Dépendances** : EPIC-02\n\n- [ ] Lire", "waits for `EPIC-02`"),
         ("---\nstatus: completed\n---\n- [ ] Read", "archived or closed"),
         (
-            (
-                "- [ ] Read\n\n> A copy of [`changes/archive/x/tasks.md`](https://example.com/a), version `1`."
-                f"\n\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o -->"
-            ),
+            f"- [ ] Read\n\n<!-- ecos:file {'0' * 20} {'0' * 20} 00000o archived -->",
             "archived or closed",
         ),
     ],
@@ -83,6 +80,31 @@ def test_a_models_issue_is_not_ticked_if_its_line_waits_for_a_person():
 
     assert list_unticked(world) == ["N2", "N3"]
     assert "N2 is not ticked: it comes after `T02 Release it`" in proposal
+
+
+@pytest.mark.parametrize("lines", [(), (0,), (0, 1), (1, 2)], ids=str)
+def test_a_models_issues_may_share_lines_or_have_none(lines):
+    def answer(job):
+        theory = job.brief.theory
+
+        def propose(key, title, places):
+            ids = tuple(theory[place].id for place in places)
+            body = "Do it.\n\n- It works."
+            return ProposedIssue(key, "WAZAA", title, body, (), (), theory[0].words, ids)
+
+        issues = (
+            propose("N1", "Add an option", (0,)),
+            propose("N2", "Write the notes", lines),
+            propose("N3", "Upgrade", (2,)),
+        )
+        left_out = (LeftOut(theory[1].id, "A release", Verdict.PERSON),)
+        return (), Finished((), Engine.CREW, proposal=Proposal(issues, left_out))
+
+    world = World(Course(crew=answer))
+    plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)"
+    world.rewrite("anna", HERE, plan)
+
+    assert "N3 is not ticked: it comes after `T02 Release it`" in world.tell("/ecos split")
 
 
 @pytest.mark.parametrize("cell", ["T2", "Toutes"])
