@@ -42,6 +42,13 @@ def count(source):
         ("## Bug\n**Étapes :**\n1. Ouvrir\n2. Cliquer", (0, 0, 0)),
         ("# Cards\nSteps:\n1. Store them\n2. Show them", (0, 2, 0)),
         ("## Plan\nSteps:\n1. Store them\n2. Show them", (0, 2, 0)),
+        ("## Phase 1\n1. Status: closed orders get a badge\n2. Sort\n3. Print", (0, 3, 0)),
+        ("## Phase 1\n1. Filter\n   - Status: cancelled, paid or open\n2. Sort", (0, 2, 0)),
+        ("## Phase 1\n1. Filter\n   - Status: closed orders are hidden\n2. Sort", (0, 2, 0)),
+        (
+            "### Task 1: Saw\nStatus: ✅ done (by Ana)\n### Task 2: Sand\nStatus: not done",
+            (1, 2, 0),
+        ),
         ("### Task 1: Saw\n- with care\n### Task 2: Add notes\nShort ones.", (0, 2, 0)),
         ("## Criteres d'acceptation\n[x] Droit\n[ ] Lisse", (0, 0, 2)),
         ("## Proof-of-Life\n- [x] 2026-01-01 -- Ouvert", (0, 0, 0)),

@@ -13,6 +13,8 @@ from bot.text.plan.topics import LABEL, Topics, introduces_criteria
 from bot.text.sentences.tables import column_of, tables_of
 
 _STATUS = re.compile(r"\W*(?:status|statut|[ée]tat)\s*:\s*(?P<status>\S.*)", re.IGNORECASE)
+_BRIEF_STATUS = re.compile(r"\W*(?:\w+(?:[ '’]\w+)?\b\W*)?(?:$|[(—–0-9]|- )")
+"""At most two words before a remark or a date. "closed orders are hidden" is no status."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +54,7 @@ class Place:
 
     @property
     def states_status(self) -> bool:
-        return bool(_STATUS.match(self.line.text))
+        return not (self.number or self.has_box) and bool(_STATUS.match(self.line.text))
 
     @property
     def titles(self) -> list["Place"]:
@@ -80,7 +82,8 @@ def place_lines(lines: Sequence[Line], source: str) -> list[Place]:
         else:
             places += map(walk.place_line, group)
     for place in places:
-        if place.above and (stated := _STATUS.match(place.line.text)):
+        stated = _STATUS.match(place.line.text) if place.above and place.states_status else None
+        if stated and _BRIEF_STATUS.match(stated["status"]):
             place.above[-1].statuses.append(stated["status"])
     return places
 
