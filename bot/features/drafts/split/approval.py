@@ -17,6 +17,7 @@ from bot.features.drafts.split.facts import (
     without_local_login,
 )
 from bot.features.drafts.split.inheritance import inherit_needs
+from bot.features.drafts.split.lookups import find_filed_lines
 from bot.features.drafts.split.texts import Mistake, SplitRefused
 from bot.features.drafts.split.verify import Flaw, Problem, item_named, verify
 from bot.features.drafts.stamps import stamp
@@ -166,7 +167,15 @@ def _parts(
         )
         for one in verified.issues
     )
-    return parts, mistakes
+    return parts, (*mistakes, *_list_repeats(parts, plan, audience))
+
+
+def _list_repeats(parts: tuple[Part, ...], plan: IssueId, audience: Audience) -> Iterator[Mistake]:
+    """Yield a mistake for each part that is for a line which has its issue already."""
+    filed = find_filed_lines(plan, audience)
+    for part in parts:
+        if repeated := [filed[start] for start in part.lines if start in filed]:
+            yield Mistake(part.key, Flaw.DUPLICATE.value, repeated[0])
 
 
 def _values(problem: Problem, read: comment.Read, audience: Audience) -> Iterator[tuple[str, str]]:

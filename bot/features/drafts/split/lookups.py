@@ -43,7 +43,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import item_terms
 from bot.record.draft import Purpose
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import ENTRIES, SERVED
 from bot.state.model import State
 from bot.text.entries import Entry
 from bot.text.escape import code
@@ -92,6 +92,20 @@ _ADVICE = {
 """For the planner. People read the texts of the proposal's comment instead."""
 
 
+def find_filed_lines(plan: IssueId, audience: Audience) -> dict[int, IssueId | None]:
+    """Find the issue that a split filed for each line, by the line's start. ``None``: it is being filed.
+
+    An issue counts before ecos has read it, which may take until the next poll.
+    """
+    state = audience.state
+    served, known = SERVED.of(state).get(plan), ENTRIES.of(state).get(plan)
+    if served is None or known is None or served.text != known.text:
+        return {}
+    parts = audience.work.near(plan).parts
+    counted = (line for line in served.lines if line.item is None or line.item in parts)
+    return {line.start: line.item for line in counted}
+
+
 def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
     """The unticked entries of a plan that have no work. An entry whose item was not found may have some.
 
@@ -107,6 +121,7 @@ def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
         if entry.ticked is False and not entry.unresolved
         if not any(named in audience.work.state.items for named in entry.items)
     }
+    starts -= find_filed_lines(item, audience).keys()
     starts -= {entry.start for entry in known.entries if entry.items and not entry.in_passing}
     source = audience.words(known.text) if starts else None
     entries = outline(read(source), grammar(), WORDS_LIMIT) if source else ()

@@ -6,7 +6,7 @@ from bot.features.drafts.split.facts import Split
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.link import Link, LinkDeclared, LinkDeclined, Origin
 from bot.state.model import State
-from bot.state.visibility import may_link
+from bot.state.visibility import may_know, may_link
 
 
 def settle_dependencies(
@@ -18,8 +18,15 @@ def settle_dependencies(
         if split.undone:
             if _is_only_from(split, link, state):
                 yield LinkDeclined(link, split.undone, native_stays=True)
-        elif may_link(state, link.source, link.target) and not _is_declared(link, state):
+        elif _may_declare(split, link, state) and not _is_declared(link, state):
             yield LinkDeclared(link, Origin(link.source), split.by, situation.now)
+
+
+def _may_declare(split: Split, link: Link, state: State) -> bool:
+    """Tell whether ``link`` may be made. ecos may not have read the issues that ``split`` has just filed."""
+    if any(part.item == link.target for part in split.parts):
+        return link.source in state.items and may_know(state, link.target.repo, link.source.repo)
+    return may_link(state, link.source, link.target)
 
 
 def _is_declared(link: Link, state: State) -> bool:
