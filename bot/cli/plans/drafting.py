@@ -44,6 +44,7 @@ from bot.vocabulary import Language
 
 TIMEOUT, POLL, UNTAKEN = 600, 0.25, 2
 """Seconds: without progress of a draft, between two looks, and until a job that no worker takes ends the waiting."""
+HOW_TO_TICK = "To tick or untick an issue, click its box in the proposal's comment on GitHub before you approve."
 
 
 class Reply(Outcome, total=False):
@@ -109,6 +110,8 @@ def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str 
         reply |= {"text": proposal.content, "message": _outcome(SyncOutcome.PROPOSED, draft)}
         if words[0] == "split" and not has_boxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
+        elif words[0] == "split":
+            reply["message"] = f"{HOW_TO_TICK}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
         reply["message"] = "\n\n".join((*_failure(report[0], reply), reply["message"]))
     return {**reply, "ok": not any(message.failed for message in messages)}

@@ -22,7 +22,7 @@ REFUSALS = {
     ),
     Reason.NO_PLAN: message(
         "This file does not look like a plan. A plan has a checklist, or a table or numbered steps "
-        "under a heading such as “Tasks”. A template or a decision is none."
+        "under a heading such as “Tasks”. Templates and records of decisions are not plans."
     ),
     Reason.ISSUE_MOVED: message(
         "The master issue of this file has moved to another repository. Use `ecos split`."

@@ -42,7 +42,7 @@ def build_plan_text(path: str, content: str) -> PlanText:
             path,
             Reason.NO_PLAN,
             "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
-            'under a heading such as "Tasks". A template or a decision is none',
+            'under a heading such as "Tasks". Templates and records of decisions are not plans',
         )
     title = plain(defuse_title(_choose_title(PurePosixPath(path), content)), LONGEST_TITLE)
     return PlanText(title, text, version, is_outline, is_cut)

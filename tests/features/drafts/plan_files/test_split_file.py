@@ -18,6 +18,7 @@ from bot.lab.runs.lab import OWNER, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
+from bot.state.feature_tables import standing_back
 from bot.state.repo_settings import masters
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.cli.living import lived_in, sandbox, settled
@@ -125,6 +126,31 @@ async def test_a_wish_without_a_model_says_that_the_master_issue_was_written(tmp
         assert "shop/api#1 has the file's text" in said
 
 
+async def test_the_terminal_says_how_to_tick_and_names_a_local_file_by_its_path(tmp_path, capfd):
+    local = tmp_path / "plan.md"
+    local.write_text(PLAN + "- [ ] Buy a certificate (manual)\n")
+    async with open_shop(tmp_path, capfd) as it:
+        _, said = await it.split(str(local), "--repository", "api", "--yes")
+        assert "To tick or untick an issue, click its box" in said
+
+        await it.act(acts.CloseIssue, 1)
+        local.write_text(PLAN)
+        _, said = await it.split(str(local), "--repository", "api", "--yes")
+        assert f"Nothing was written for {local.as_posix()}: " in said
+
+
+async def test_an_installation_that_stands_back_refuses_a_file_at_once(
+    tmp_path, capfd, monkeypatch
+):
+    async with open_shop(tmp_path, capfd) as it:
+        await it.act(acts.WriteFile, "plan.md", PLAN)
+        monkeypatch.setattr(standing_back, "stands_back", lambda state: True)
+
+        code, said = await it.split("api:plan.md", "--yes")
+
+        assert (code, "ecos takeover" in said, "ecos will" in said) == (1, True, False), said
+
+
 async def test_who_may_not_write_gets_no_issue_and_agents_have_no_such_operation():
     async def role(repo):
         return Permission.TRIAGE
@@ -163,7 +189,7 @@ async def test_what_is_no_plan_file_is_refused_and_nothing_is_written(tmp_path, 
         await it.act(acts.WriteFile, "data.md", PLAN + "\0" + PLAN)
         await it.act(acts.WriteFile, "large.md", PLAN + "x" * 1_100_000)
         refusals = {
-            ("api:README.md",): "does not look like a plan",
+            ("api:README.md",): "Templates and records of decisions are not plans",
             ("api:data.md",): "no text file",
             ("api:large.md",): "larger than 1,000,000 bytes",
             ("api:plans/gone.md",): "shop/api has no such file",
