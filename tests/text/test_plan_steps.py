@@ -42,6 +42,7 @@ def count(source):
         ("## Bug\n**Étapes :**\n1. Ouvrir\n2. Cliquer", (0, 0, 0)),
         ("# Cards\nSteps:\n1. Store them\n2. Show them", (0, 2, 0)),
         ("## Plan\nSteps:\n1. Store them\n2. Show them", (0, 2, 0)),
+        ("## Phase 1\nStatus: cancelled\n1. Saw\n2. Sand\n## Phase 2\n1. Glue\n2. Oil", (0, 2, 0)),
         ("## Phase 1\n1. Status: closed orders get a badge\n2. Sort\n3. Print", (0, 3, 0)),
         ("## Phase 1\n1. Filter\n   - Status: cancelled, paid or open\n2. Sort", (0, 2, 0)),
         ("## Phase 1\n1. Filter\n   - Status: closed orders are hidden\n2. Sort", (0, 2, 0)),

@@ -271,12 +271,14 @@ def _read_status(place: Place) -> str:
 
 
 def _is_dropped(place: Place) -> bool:
-    """Whether it has a status such as "Cancelled", or is an unfinished row whose task is struck out."""
+    """Whether it or its phase has a status such as "Cancelled", or it is an unfinished row that is struck out."""
     task = columns.find_cell(place.cells, columns.TITLE) or columns.find_cell(
         place.cells, columns.WORK
     )
     is_struck = task is not None and task.is_struck and not _is_finished(place)
-    return is_struck or bool(_DROPPED_STATUS.match(_read_status(place)))
+    phases = (outer for outer in place.above if outer.level != 1)
+    statuses = map(_read_status, (place, *phases))
+    return is_struck or any(map(_DROPPED_STATUS.match, statuses))
 
 
 def _is_row_of_work(place: Place) -> bool:
