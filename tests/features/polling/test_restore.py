@@ -8,8 +8,8 @@ import pytest
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.tools.arguments import Ask, Claim, Context, Discovered, Done
+from bot.features.drafts.split import recognition
 from bot.features.drafts.split.origin import read_origin
-from bot.features.drafts.split.recognition import PartFinder
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN
 from bot.features.links.order import OVERRULED
@@ -382,15 +382,15 @@ def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
     laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
-    describe, plan = PartFinder._describe, laptop.id(PLAN)
+    describe, plan = recognition.describe_part, laptop.id(PLAN)
     earlier_texts = [ENTRIES.of(laptop.state)[plan].text] * 2
     laptop.rewrite("anna", PLAN, "- [ ] Print posters\n" + LINES)
 
-    def describe_before_the_edit(finder, part, plan):
-        found = describe(finder, part, plan)
+    def describe_before_the_edit(*arguments):
+        found = describe(*arguments)
         return replace(found, text=earlier_texts.pop()) if earlier_texts else found
 
-    monkeypatch.setattr(PartFinder, "_describe", describe_before_the_edit)
+    monkeypatch.setattr(recognition, "describe_part", describe_before_the_edit)
     laptop.lose("restore")
 
     served = SERVED.of(laptop.state)[plan]
