@@ -14,6 +14,8 @@ CONTEXT_SIZE = 40_000
 """Characters of context in a prompt."""
 OUTPUT_SIZE = 6_000
 """Characters from the end of an issue's output that the dashboard shows."""
+SUMMARY_SIZE = 8_000
+"""Characters of an agent's summary that the bot keeps for the review."""
 
 NEEDS = {
     "attempts": "its attempts are used up",
@@ -131,6 +133,18 @@ class Next(Arguments, frozen=True):
     """In place of ``plan``: the one issue that a person has named."""
 
 
+class Joint(Struct, frozen=True, kw_only=True):
+    """The issue's commit joins the branch that its plan has in this repository.
+
+    ``branch``: its name in the first round; later ones add ``-2``. ``plan`` and ``title``: the plan's, or empty if
+    this repository's readers may not know of it.
+    """
+
+    branch: str
+    plan: str = ""
+    title: str = ""
+
+
 class Job(Struct, frozen=True, kw_only=True):
     """An attempt. ``item``: ``owner/name#12``. ``turn``: above 0 if it repairs ``pull_request`` for ``needs_repair``.
 
@@ -168,6 +182,9 @@ class Job(Struct, frozen=True, kw_only=True):
     """A person started this issue although the base fails. It may be the fix, so each failure is the work's."""
     text_digest: str = ""
     """Changes with the issue's title and description. An older bot sends none, and refuses a beat that has one."""
+    joint: Joint | None = None
+    takes_delivery: bool = False
+    """An older bot refuses an end that has one."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
@@ -238,6 +255,15 @@ class BeatResult(Struct, frozen=True, kw_only=True):
     stale: str = ""
 
 
+class Delivered(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """What an attempt has pushed, with the agent's ``summary`` and the ``tests`` that passed. Secrets are masked."""
+
+    branch: Annotated[str, Meta(max_length=255)]
+    commit: Annotated[str, Meta(pattern=r"\A[0-9a-f]{40,64}\Z")]
+    summary: Annotated[str, Meta(max_length=SUMMARY_SIZE)] = ""
+    tests: Annotated[tuple[Annotated[str, Meta(max_length=500)], ...], Meta(max_length=20)] = ()
+
+
 class End(Arguments, frozen=True, omit_defaults=True):
     """As :class:`Beat`. An agent that ran at an unknown cost is charged all that it was allowed.
 
@@ -255,6 +281,7 @@ class End(Arguments, frozen=True, omit_defaults=True):
     """The agent did not finish the work that was pushed, so it answers no request for changes."""
     give_back: Annotated[tuple[int, ...], Meta(max_length=MOST_GIVEN_BACK)] = ()
     """With the ending ``agent-failed``: the tokens of earlier attempts that failed in the same way."""
+    delivered: Delivered | None = None
 
 
 class BaseReport(Arguments, frozen=True):

@@ -4,13 +4,15 @@ from bot.features.claims.runs import commands, facts, requests, rules, texts
 from bot.features.claims.runs.watcher import RunWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS
+from bot.state.feature_tables.deliveries import DELIVERIES
+from bot.state.feature_tables.joint_runs import JOINT_RUNS, MEMBERS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 RUNNING = Feature(
     rows=(commands.ROW,),
     meanings=(commands.MEANING,),
     folds=(*facts.FOLDS, requests.FOLD),
-    tables=(AGENT_RUNS, ACCOUNTS, RUN_REQUESTS),
+    tables=(AGENT_RUNS, ACCOUNTS, RUN_REQUESTS, JOINT_RUNS, MEMBERS, DELIVERIES),
     wordings=(texts.WORDING,),
     sentences=(*texts.SENTENCES, *requests.SENTENCES),
     rules=(rules.called, requests.decide_request),
