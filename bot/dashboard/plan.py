@@ -8,9 +8,9 @@ from itertools import chain
 from bot.dashboard.forecast import Forecast, forecast, trend
 from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.ranking import silenced_in
-from bot.features.checks.findings import findings
 from bot.features.checks.verdict import report
 from bot.features.rollup.data import PlanSummary
+from bot.orchestrator.say.findings import findings
 from bot.state.feature_tables.claims import taken
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of

@@ -26,8 +26,8 @@ from bot.features.awareness.needs import (
 )
 from bot.features.awareness.ranking import brief, signals, waiting_for_people
 from bot.features.awareness.signal import NEEDS, Concern, Signal
-from bot.features.checks.plan_order import Step, order_of
 from bot.features.drafts.table import OPEN
+from bot.orchestrator.say.plan_order import Step, order_of
 from bot.orchestrator.say.wording import day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.checks.plan_order import order_of
+from bot.orchestrator.say.plan_order import order_of
 from bot.state.feature_tables.repairs import causes, is_agents, is_given_up, open_requests
 from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
 from bot.state.model import State

@@ -7,12 +7,12 @@ from bot.commands.canonical import remark
 from bot.commands.command import Command, Remark
 from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
-from bot.features.checks.findings import needs
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.findings import needs
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance

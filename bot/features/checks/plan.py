@@ -5,12 +5,12 @@ from bot.commands.canonical import item
 from bot.commands.command import Command
 from bot.commands.row import CommandSpec, Group
 from bot.features.checks.facts import CHECK
-from bot.features.checks.plan_order import Step, is_pull, merge_order
 from bot.features.checks.verdict import NAMES, TEXTS, state_words
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.plan_order import Step, is_pull, merge_order
 from bot.orchestrator.say.wording import listed
 from bot.record.detail import CheckKept
 from bot.record.kind import kind

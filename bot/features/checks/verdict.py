@@ -3,10 +3,10 @@
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
-from bot.features.checks.findings import Dependency, Findings
 from bot.github.writes.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.findings import Dependency, Findings
 from bot.orchestrator.say.name_suggestion import nearest
 from bot.orchestrator.say.unresolved import Cause, Unresolved
 from bot.orchestrator.say.wording import minute

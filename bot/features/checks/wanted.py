@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.features.checks.facts import CHECK, QUEUE_CHECK, QUEUED, CycleShown, ResultShown
-from bot.features.checks.findings import findings
 from bot.features.checks.reruns import beside, closing, merging, on_commit
 from bot.features.checks.verdict import TEXTS, report
 from bot.github.listing import OpenPull
@@ -21,6 +20,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import ends
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.findings import findings
 from bot.orchestrator.say.proposal import Reach
 from bot.orchestrator.sync.import_pages import BODIES
 from bot.record.action import Action, Refresh

@@ -8,9 +8,9 @@ from graphlib import CycleError, TopologicalSorter
 from itertools import islice
 from typing import Any
 
-from bot.features.checks.findings import Dependency, findings, needs
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.findings import Dependency, findings, needs
 from bot.state.cycles import Path, find_cycles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import reached
