@@ -11,6 +11,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
 from bot.state.feature_tables.holds import HOLDS
+from bot.state.feature_tables.joint_runs import MEMBERS, list_members
 from bot.state.feature_tables.plans import DIGESTS, ENTRIES, MATCHED, OVERRULED, SERVED, TRACKED
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
@@ -20,7 +21,7 @@ from bot.work.endings import ending
 from bot.work.plan import find_tied_items
 from bot.work.status import OUTSIDER_DAYS, Work
 
-_SPREADING = (MARKS, ENTRIES, SERVED, MATCHED, OVERRULED, DIGESTS, WAIVED, BRANCHES)
+_SPREADING = (MARKS, ENTRIES, SERVED, MATCHED, OVERRULED, DIGESTS, WAIVED, BRANCHES, MEMBERS)
 _OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, AGENT_RUNS, *HOLDS)
 TABLES: tuple[FeatureTable[IssueId, Any], ...] = (*_SPREADING, *_OWN)
 
@@ -94,7 +95,16 @@ def shape(item: IssueId, work: Work) -> object:
         (work.needs(item), work.dependencies(item), work.unmet(item)),
         ([*work.references(item)], work.unresolved(item)),
         (ENTRIES.of(state).get(item), work.entries(item), BRANCHES.of(state).get(item)),
+        (work.blockers(item), _list_joined_runs(item, work)),
     )
+
+
+def _list_joined_runs(item: IssueId, work: Work) -> list[IssueId]:
+    """List the plans whose joint run has all open work of ``item``."""
+    if not (members := MEMBERS.of(work.state)):
+        return []
+    plans = {members[piece].plan for piece in work.list_pieces(item) if piece in members}
+    return sorted(plan for plan in plans if work.has_joined(item, plan))
 
 
 def affected(
@@ -122,6 +132,8 @@ def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
     if near.duplicates:
         yield from work.heirs(item)
     yield from (*near.implements, *near.implemented_by)
+    member = MEMBERS.of(work.state).get(item)
+    yield from list_members(member.pull if member and member.pull else item, work.state)
     for one in work.stood_for(item):
         for waiting in work.followers(one):
             # Whether the parts of what waits are blocked also depends on what ``item`` belongs to.

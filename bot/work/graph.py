@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import Any
+from typing import Any, TypeVar
 
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
@@ -227,7 +227,10 @@ def own_proofs(link: Link, state: State) -> list[Proof]:
     ]
 
 
-def reached(start: IssueId, onward: Callable[[IssueId], Iterable[IssueId]]) -> Iterator[IssueId]:
+Node = TypeVar("Node", IssueId, RepoId)
+
+
+def reached(start: Node, onward: Callable[[Node], Iterable[Node]]) -> Iterator[Node]:
     """The items reachable from ``start``, breadth first, without ``start``."""
     found, queue = {start}, [start]
     for item in queue:

@@ -32,6 +32,8 @@ class Why(StrEnum):
     DROP_PROPOSED = "drop-proposed"
     GIVEN_BACK = "given-back"
     STOPPED = "stopped"
+    PULL_CLOSED = "pull-closed"
+    """The pull request of its joint run was closed. Another of its issues has the question about that."""
     LABEL = "label"
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
@@ -71,6 +73,7 @@ STATUS_OF = {
     Why.DROP_PROPOSED: Status.ON_HOLD,
     Why.GIVEN_BACK: Status.ON_HOLD,
     Why.STOPPED: Status.ON_HOLD,
+    Why.PULL_CLOSED: Status.ON_HOLD,
     Why.LABEL: Status.ON_HOLD,
     Why.DUPLICATE: Status.ON_HOLD,
     Why.PARENT_DROPPED: Status.ON_HOLD,

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import cache, cached_property
+from itertools import chain
 from operator import attrgetter
 
 from bot.record.action import BLOCKED_LABEL
@@ -12,6 +13,12 @@ from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.attempts import Need, need_of
 from bot.state.feature_tables.claims import Stage, marked, taken
 from bot.state.feature_tables.holds import excess_releases, open_question
+from bot.state.feature_tables.joint_runs import (
+    MEMBERS,
+    find_first_member,
+    find_joined_pull,
+    list_members,
+)
 from bot.state.feature_tables.plans import DIGESTS
 from bot.state.model import State
 from bot.state.reach import find_out_of_reach
@@ -60,6 +67,7 @@ class Work(DependencyGraph):
         self._now, self._would_see = now, would_see
         self.today = (now or state.recorded_at) // DAY
         self._standings: dict[IssueId, Standing] = {}
+        self._joined: dict[tuple[IssueId, IssueId], bool] = {}
         self._holds: dict[RepoId, Mapping[str, str]] = {}
 
     @cached_property
@@ -93,6 +101,59 @@ class Work(DependencyGraph):
             return references
         anyway = {reference.words for reference in self._in_reach.unresolved(item)}
         return [reference for reference in references if reference.words in anyway]
+
+    def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
+        """An issue that runs in a joint run, or has joined it, does not wait for other work that has joined."""
+        blockers = super().blockers(item)
+        member = MEMBERS.of(self.state).get(item) if blockers else None
+        if member is None or (member.pull and not self._find_joined_pull(item)):
+            return blockers
+        return tuple(
+            blocker for blocker in blockers if not self.has_joined(blocker.item, member.plan)
+        )
+
+    def has_joined(self, item: IssueId, plan: IssueId) -> bool:
+        """Whether the open work of ``item``, and all that it needs, is on the branches of the run of ``plan``."""
+        if (item, plan) not in self._joined:
+            self._joined[item, plan] = all(
+                self._is_on_branch(needed, plan) or self._is_only_its_parts(needed)
+                for needed in chain((item,), reached(item, self._list_needed))
+            )
+        return self._joined[item, plan]
+
+    def list_pieces(self, item: IssueId) -> list[IssueId]:
+        """List ``item``, or for a sub-plan the open work at any depth that has no parts itself."""
+        items = {item, *reached(item, self._list_open_issues)}
+        return sorted(piece for piece in items if not self._is_only_its_parts(piece))
+
+    def _list_open_issues(self, item: IssueId) -> list[IssueId]:
+        """List the open work of ``item``, without the pull requests that issues have joined."""
+        return [part for part in self.open_work(item) if not list_members(part, self.state)]
+
+    def _list_needed(self, item: IssueId) -> list[IssueId]:
+        return [*(needed.item for needed in self.unmet(item)), *self._list_open_issues(item)]
+
+    def _find_joined_pull(self, issue: IssueId) -> IssueId | None:
+        member = MEMBERS.of(self.state).get(issue)
+        for item in filter(None, (issue, member and member.pull)):
+            self.end(item)  # That makes it one of the consulted items.
+        return find_joined_pull(issue, self.state)
+
+    def _is_on_branch(self, issue: IssueId, plan: IssueId) -> bool:
+        if not self._find_joined_pull(issue) or not self.is_open(issue) or self.unresolved(issue):
+            return False
+        return MEMBERS.of(self.state)[issue].plan == plan
+
+    def _is_only_its_parts(self, item: IssueId) -> bool:
+        """Whether ``item`` is an open sub-plan that has no work besides other items."""
+        if not self.is_open(item) or not self.work_of(item) or item in MEMBERS.of(self.state):
+            return False
+        has_tasks = any(entry.ticked is False and not entry.items for entry in self.entries(item))
+        if has_tasks or self.unresolved(item) or self.has_lost_work(item):
+            return False
+        if item in self.masters or self.open_work(item):
+            return True
+        return no_work.is_finished_epic(item, self, self._counts_as_done)
 
     def is_blocked(self, item: IssueId) -> bool:
         return super().is_blocked(item) or bool(self.lost_blockers(item))
@@ -163,6 +224,8 @@ class Work(DependencyGraph):
             yield Reason(Why.GIVEN_BACK)
         if need_of(item, self.state) is Need.STOPPED:
             yield Reason(Why.STOPPED)
+        if asked := self._find_asked_member(item):
+            yield Reason(Why.PULL_CLOSED, (asked,))
         yield from (Reason(Why.LABEL, label=one) for one in self._hold_labels(item))
         if self.is_linked(item):
             originals = sorted(self.near(item).originals)
@@ -172,6 +235,17 @@ class Work(DependencyGraph):
                 yield Reason(Why.PARENT_DROPPED, dropped)
         if self.state.repositories[item.repo].snapshot.archived:
             yield Reason(Why.ARCHIVED)
+
+    def _find_asked_member(self, item: IssueId) -> IssueId | None:
+        """Find the other issue that must begin again first, if the joint pull request of ``item`` was closed."""
+        member = MEMBERS.of(self.state).get(item)
+        if member is None or member.pull is None or self.end(member.pull) is not Status.DROPPED:
+            return None
+        first = find_first_member(member.pull, self.state)
+        if first is None or first == item:
+            return None
+        self.end(first)  # That makes it one of the consulted items.
+        return first
 
     def _blocked(self, item: IssueId) -> Iterator[Reason]:
         groups: dict[tuple[Why, IssueId, IssueId | None], list[Dependency]] = {}
@@ -237,7 +311,8 @@ class Work(DependencyGraph):
             ours = self.state.own.get((item, BLOCKED_LABEL))
             if ours is not None and label_digest(ours.text or "") == label_digest(name):
                 continue
-            if name != repo_settings.label_of(self.state, item.repo) or not self.is_blocked(item):
+            has_blocker = self.is_blocked(item) or self.unmet(item)
+            if name != repo_settings.label_of(self.state, item.repo) or not has_blocker:
                 yield name
 
     def _outlives(self, original: IssueId, item: IssueId) -> bool:
@@ -304,7 +379,14 @@ class Work(DependencyGraph):
         own = [link for link in near.unconfirmed if link.source == pull]
         closed = {issue for issue, by in closings(pull, self).items() if by.closes}
         for issue in list_issues_to_close(pull, self):
-            needed = (one for one in self._gating(issue) if one.item != pull)
+            needed = [one for one in self._gating(issue) if one.item != pull]
+            if find_joined_pull(issue, self.state) == pull:
+                # A sub-plan cannot be closed before the merge that finishes its work.
+                needed = [
+                    dependency
+                    for dependency in needed
+                    if not closed.issuperset(self.list_pieces(dependency.item))
+                ]
             yield from ((one, issue) for one in needed if one.item not in closed)
         needs = {link.target: link for link in own if link.relation is Relation.DEPENDS_ON}
         for one in (*self._resolved(pull, needs), *self._gating(pull)):

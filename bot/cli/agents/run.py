@@ -11,6 +11,7 @@ from textwrap import indent
 from typing import Any
 
 import click
+from msgspec.structs import replace as replace_struct
 
 from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
 from bot.cli.agents.run_request import describe_questions, request_work
@@ -26,7 +27,7 @@ from bot.config.user_token import refuse_redirect, user_auth
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured
 from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW
+from bot.features.claims.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles
 from bot.runner.connection import Connection
@@ -56,6 +57,7 @@ class Options:
     profiles: Path | None
     slots: int | None
     once: bool
+    together: bool | None
     dry_run: bool
     folder: Path | None
     child: bool
@@ -98,6 +100,11 @@ class RunGroup(click.Group):
     help="Read profiles from this file, not from your configuration folder.",
 )
 @click.option("--once", is_flag=True, help="Exit when nothing can start without a person.")
+@click.option(
+    "--together/--no-together",
+    default=None,
+    help="Give PLAN one pull request in each repository. The choice is kept.",
+)
 @click.option("--dry-run", is_flag=True, help="Show what would start, with command and prompt.")
 @folder_option
 @click.option("--child", is_flag=True, hidden=True)
@@ -119,6 +126,13 @@ def _start(environment: Mapping[str, str], options: Options) -> int:
     if options.plan and options.plan.isalpha():
         commands = ", ".join(sorted(str(command.name) for command in SUBCOMMANDS))
         raise click.UsageError(f"{options.plan!r} is neither an issue nor a command: {commands}")
+    if options.together is not None and not options.plan:
+        raise click.UsageError("Name the plan: ecos run PLAN --together")
+    if options.together is not None and _has_agent_token(environment):
+        raise click.UsageError(
+            "An agent's token cannot choose how a plan runs. Choose it once on the machine of ecos, "
+            "or at the Run button; this runner then follows that."
+        )
     if options.agent is None:
         names = ", ".join(sorted(load_profiles(options.profiles, environment)))
         raise click.UsageError(f"Name a profile with --agent: {names}")
@@ -188,6 +202,10 @@ async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Ne
             item = complete_item(options.plan, parts.environment)
             is_plan = await parts.bot.call(IS_PLAN, from_plain(runs.IsPlan, {"item": item}))
             request["plan" if is_plan else "issue"] = item
+            if options.together is not None and not is_plan:
+                raise click.UsageError(
+                    f"{item} has no parts: only the issues of a plan can run together"
+                )
         return from_plain(runs.Next, request)
     except ValueError as error:
         raise click.UsageError(str(error)) from None
@@ -217,6 +235,8 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
             if warn:
                 show(NO_SANDBOX.format(name=profile.name), err=True)
             request = await _build_request(parts, options, name)
+            if request.plan and options.together is not None:
+                await parts.bot.call(TOGETHER, runs.Together(request.plan, options.together))
             if not _has_agent_token(environment):
                 await request_work(parts, request)
             runner = Runner(parts, request, once=options.once)
@@ -253,7 +273,7 @@ async def _until_stopped(runner: Runner) -> bool:
 async def _preview(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
     async with _parts(environment, options, profile) as parts:
         request = await _build_request(parts, options, "dry-run")
-        found = await parts.bot.call(PREVIEW, request)
+        found = await parts.bot.call(PREVIEW, replace_struct(request, together=options.together))
         message = found.message
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()

@@ -121,6 +121,8 @@ class Booking:
     turn: bool = False
     declared: Settings = ()
     earlier_cost: int | None = None
+    shares_pull: bool = False
+    """It joins a pull request that is open, or that another attempt will open."""
 
     @property
     def largest_allowance(self) -> int | None:

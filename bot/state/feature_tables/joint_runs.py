@@ -5,7 +5,6 @@
 
 from bot.frozen import dataclass
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.claims import closed_by
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
@@ -17,14 +16,16 @@ class JointRun:
 
     by: Actor
     members: tuple[IssueId, ...] = ()
+    is_ended: bool = False
+    """No further issue begins in it."""
 
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """An issue in the joint run of ``plan``. ``token``: that of its last attempt.
+    """An issue in the joint run of ``plan``. ``token``: that of the attempt that began it.
 
     ``needs``: the run's pull requests in other repositories that have its blockers. ``pull`` and ``branch``: where
-    its commit is, once it has joined.
+    its commit is, once it has joined. Without them its attempt is running, since one that fails leaves no row.
     """
 
     plan: IssueId
@@ -42,8 +43,40 @@ MEMBERS = FeatureTable("joint-members", IssueId, Member)
 
 def list_members(pull: IssueId, state: State) -> dict[IssueId, Member]:
     """List the issues that have joined ``pull``; none if it is no pull request of a joint run."""
-    members = ((issue, MEMBERS.of(state).get(issue)) for issue in closed_by(pull, state))
-    return {issue: member for issue, member in members if member and member.pull == pull}
+    members = MEMBERS.of(state).items()
+    return dict(sorted((issue, member) for issue, member in members if member.pull == pull))
+
+
+def list_run_members(plan: IssueId, state: State) -> dict[IssueId, Member]:
+    """List the issues that are running in the joint run of ``plan``, or have joined it."""
+    members = MEMBERS.of(state).items()
+    return dict(sorted((issue, member) for issue, member in members if member.plan == plan))
+
+
+def has_state(item: IssueId, wanted: ItemState, state: State) -> bool:
+    known = state.items.get(item)
+    return known is not None and known.state is wanted
+
+
+def find_joined_pull(issue: IssueId, state: State) -> IssueId | None:
+    """Find the pull request that has the commit of ``issue``. ecos may not have read it yet.
+
+    It does not count if it was closed unmerged, or merged before the issue was reopened.
+    """
+    member = MEMBERS.of(state).get(issue)
+    if member is None or member.pull is None or has_state(member.pull, ItemState.CLOSED, state):
+        return None
+    is_merged = has_state(member.pull, ItemState.MERGED, state)
+    is_newer = state.since.get(issue, 0) > state.since.get(member.pull, 0)
+    is_reopened = is_merged and is_newer and has_state(issue, ItemState.OPEN, state)
+    return None if is_reopened else member.pull
+
+
+def find_first_member(pull: IssueId, state: State) -> IssueId | None:
+    """Find the open issue of ``pull`` that began first. It gets the questions about the whole pull request."""
+    members = list_members(pull, state)
+    still_open = (issue for issue in members if has_state(issue, ItemState.OPEN, state))
+    return min(still_open, key=lambda issue: members[issue].token, default=None)
 
 
 def list_needed_pulls(pull: IssueId, state: State) -> list[IssueId]:

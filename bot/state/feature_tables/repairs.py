@@ -1,12 +1,14 @@
 """Which pull requests of agents need repair. ``features/claims/repairs`` writes the table."""
 
 from enum import StrEnum
+from sys import maxsize
 from typing import NamedTuple
 
 from bot.frozen import dataclass
 from bot.record.text import Span
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, Holder, closed_by, closers
+from bot.state.feature_tables.joint_runs import MEMBERS, list_members
 from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -23,6 +25,8 @@ class Flaw(StrEnum):
     CONFLICTS = "conflicts"
     BASE_FIXED = "base-fixed"
     """A check failed as it did on the base, which was fixed since. Merging the base should be enough."""
+    DEPENDENCY_CHANGED = "dependency-changed"
+    """A pull request of its joint run that it was built on has a new commit. Its tests must run again."""
 
 
 class Cause(NamedTuple):
@@ -62,6 +66,8 @@ class Request:
     def flaw(self) -> Flaw:
         if self.reviewer is not None:
             return Flaw.CHANGES
+        if self.key.startswith(Flaw.DEPENDENCY_CHANGED):
+            return Flaw.DEPENDENCY_CHANGED
         return Flaw.CONFLICTS if self.key.startswith(Flaw.CONFLICTS) else Flaw.ASKED
 
 
@@ -131,9 +137,16 @@ def causes(pull: IssueId, state: State) -> list[Cause]:
 
 
 def open_requests(pull: IssueId, state: State) -> list[Request]:
-    """Those that no commit has answered."""
-    head = state.heads.get(pull)
-    return [one for one in repair_of(pull, state).requests if not one.heads or head in one.heads]
+    """Those that no commit has answered. In a joint run only a repair answers, since other issues push too."""
+    head, requests = state.heads.get(pull), repair_of(pull, state).requests
+    is_joint = bool(requests and list_members(pull, state))
+    return [
+        request
+        for request in requests
+        if not request.heads
+        or head in request.heads
+        or (is_joint and request.flaw is not Flaw.CONFLICTS)
+    ]
 
 
 def flaws(pull: IssueId, state: State) -> list[str]:
@@ -149,10 +162,11 @@ def issue_of(pull: IssueId, state: State) -> IssueId | None:
     """The one issue whose claim covers the repair, though ``pull`` may close several."""
     maker, claims = repair_of(pull, state).maker, CLAIMS.of(state)
 
-    def order(item: IssueId) -> tuple[bool, bool, bool, IssueId]:
-        claim = claims.get(item)
+    def order(item: IssueId) -> tuple[bool, int, bool, bool, IssueId]:
+        claim, member = claims.get(item), MEMBERS.of(state).get(item)
         repairs = claim is not None and claim.repairs and claim.pull == pull
-        return not repairs, not claim or claim.holder.agent != maker, not claim, item
+        began = member.token if member and member.pull == pull else maxsize
+        return not repairs, began, not claim or claim.holder.agent != maker, not claim, item
 
     issues = (
         item

@@ -17,6 +17,7 @@ from bot.state.feature_tables.agents import agent_of_bot, bot_works_in
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
+from bot.state.feature_tables.joint_runs import list_members
 from bot.state.feature_tables.repairs import (
     REPAIRS,
     Flaw,
@@ -168,7 +169,7 @@ def _heads(pull: IssueId, reviewed: str | None, at: Instant, state: State) -> tu
 
 def around(pull: IssueId, state: State) -> Iterator[str]:
     """The keys that a decision about the repair of ``pull`` reads."""
-    return map(item_key, (pull, *closed_by(pull, state)))
+    return map(item_key, (pull, *closed_by(pull, state), *list_members(pull, state)))
 
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:

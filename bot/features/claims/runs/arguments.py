@@ -114,7 +114,14 @@ class Request(Arguments, frozen=True):
     approved: Annotated[str, Meta(max_length=64)] = ""
 
 
-class Next(Arguments, frozen=True):
+class Together(Arguments, frozen=True):
+    """Let the issues of ``plan`` share one pull request in each repository, or end that for those not yet begun."""
+
+    plan: Item
+    together: bool = True
+
+
+class Next(Arguments, frozen=True, omit_defaults=True):
     """``profile``: the agent that the terminal acts as. With an agent's token, it is that agent in all operations.
 
     ``runner``: the same after a restart, and different for each process. ``limits``: those of the profile's file,
@@ -131,6 +138,10 @@ class Next(Arguments, frozen=True):
     wait: Annotated[int, Meta(ge=0, le=LONGEST_WAIT)] = 0
     issue: Item | None = None
     """In place of ``plan``: the one issue that a person has named."""
+    can_join: bool = False
+    """The runner knows ``Job.joint``. An older bot refuses this: see ``NextResult.takes_can_join``."""
+    together: bool | None = None
+    """Only for a preview: suppose that the operator has made this choice for ``plan``."""
 
 
 class Joint(Struct, frozen=True, kw_only=True):
@@ -208,6 +219,7 @@ class NextResult(Struct, frozen=True, kw_only=True):
     message: str = ""
     more: bool = False
     waiting: tuple[WaitingRepository, ...] = ()
+    takes_can_join: bool = False
 
 
 class Preview(Struct, frozen=True):

@@ -23,6 +23,8 @@ from bot.state.feature_tables.attempts import (
     used_today,
 )
 from bot.state.feature_tables.claims import Holder
+from bot.state.feature_tables.deliveries import Delivery
+from bot.state.feature_tables.joint_runs import list_members
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
@@ -49,6 +51,10 @@ class StartCalled(FeatureInbound):
     skills: tuple[str, ...] = ()
     need: Need | None = None
     question: TextId | None = None
+    joint: IssueId | None = None
+    """The plan in whose joint run the issue begins."""
+    basis: tuple[IssueId, ...] = ()
+    """The unmerged issues of that run that it builds on."""
 
 
 @kind("beat-called")
@@ -80,6 +86,9 @@ class EndCalled(FeatureInbound):
     """The agent did not finish the work that was pushed."""
     given_back: tuple[tuple[IssueId, Index], ...] = ()
     """The earlier attempts that failed for the same fault of the profile, with their tokens."""
+    branch: str = ""
+    """That of ``pull``, for an issue of a joint run."""
+    delivery: Delivery | None = None
 
 
 @kind("base-called")
@@ -136,6 +145,8 @@ class AttemptEnded(Fact):
     estimated: bool = False
     pull: IssueId | None = None
     broke_off: bool = False
+    only_tested: bool = False
+    """The tests passed after a dependency had changed, so no repair was needed."""
 
 
 @kind("attempt-charged")
@@ -215,6 +226,8 @@ def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
     counts_today = fact.ending not in NOT_STARTED or fact.ending is Ending.AGENT_FAILED
     use = Use(int(counts_today), 0, fact.time, fact.cost or 0)
+    is_new_pull = fact.pull and run and run.pull != fact.pull
+    is_opened = is_new_pull and fact.pull and not list_members(fact.pull, branch)
     account = replace(
         account,
         pause=update_pause(account.pause, fact.item, fact.ending, now),
@@ -222,7 +235,7 @@ def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
         today=used_today(account, now) + use,
         running=tuple(other for other in account.running if other != booking),
         backoffs=update_backoffs(account, booking, fact.ending, now),
-        opened=account.opened + bool(fact.pull and run and run.pull != fact.pull),
+        opened=account.opened + bool(is_opened),
     )
     ACCOUNTS.put(branch, fact.profile, account, index)
     if run is not None:
@@ -230,7 +243,7 @@ def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
 
 
 def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
-    counts = fact.ending not in NOT_STARTED | INTERRUPTIONS
+    counts = fact.ending not in NOT_STARTED | INTERRUPTIONS and not fact.only_tested
     use = Use(int(counts and not turn), int(counts and turn), fact.time, fact.cost or 0)
     attempts = tuple(
         replace(

@@ -1,6 +1,6 @@
 """What runs add to the tables of the core."""
 
-from bot.features.claims.runs import commands, facts, requests, rules, texts
+from bot.features.claims.runs import commands, facts, joining, joint_facts, requests, rules, texts
 from bot.features.claims.runs.watcher import RunWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS
@@ -11,11 +11,11 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 RUNNING = Feature(
     rows=(commands.ROW,),
     meanings=(commands.MEANING,),
-    folds=(*facts.FOLDS, requests.FOLD),
+    folds=(*facts.FOLDS, *joint_facts.FOLDS, requests.FOLD),
     tables=(AGENT_RUNS, ACCOUNTS, RUN_REQUESTS, JOINT_RUNS, MEMBERS, DELIVERIES),
     wordings=(texts.WORDING,),
-    sentences=(*texts.SENTENCES, *requests.SENTENCES),
-    rules=(rules.called, requests.decide_request),
+    sentences=(*texts.SENTENCES, *requests.SENTENCES, *joint_facts.SENTENCES),
+    rules=(rules.called, requests.decide_request, joining.decide_together),
     needs=(rules.NEEDS, requests.NEEDS),
     works=(RunWatcher,),
 )

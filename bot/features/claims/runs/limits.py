@@ -113,11 +113,11 @@ class Budget:
         )
 
     def obstacle_at(self, repo: RepoId, closed: int | None) -> Obstacle | None:
-        """``closed``: as in ``StartCalled``; ``None`` for a turn, which opens no pull request."""
+        """``closed``: as in ``StartCalled``; ``None`` for an attempt that opens no pull request."""
         there = sum(booking.item.repo == repo for booking in bookings(self.state))
         if self._reached("slots_per_repository", there):
             return Obstacle.SLOTS_PER_REPOSITORY
-        coming = sum(not booking.turn for booking in self.account.running)
+        coming = sum(not (booking.turn or booking.shares_pull) for booking in self.account.running)
         if closed is not None and self._reached(
             "open_pull_requests", self.account.opened - closed + coming
         ):

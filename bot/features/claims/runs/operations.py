@@ -30,6 +30,9 @@ INSPECT = Operation(
     slow=True,
 )
 REQUEST = Operation("runs.request", types.Request, str, lambda bot: _runs(bot).request, AGAIN)
+TOGETHER = Operation(
+    "runs.together", types.Together, str, lambda bot: _runs(bot).choose_together, AGAIN
+)
 NEXT = Operation(
     "runs.next", types.Next, types.NextResult, lambda bot: _runs(bot).next, AGAIN, RUNNER
 )

@@ -11,6 +11,7 @@ from bot.features.claims.repairs.counting import count_failures
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.repairs.tracking import maker_of
 from bot.features.claims.rules import act
+from bot.features.claims.runs import joining
 from bot.features.claims.runs.facts import (
     AttemptBegun,
     AttemptCharged,
@@ -28,6 +29,7 @@ from bot.features.claims.runs.facts import (
     after,
     continued,
 )
+from bot.features.claims.runs.joint_facts import TogetherCalled
 from bot.features.claims.runs.limits import budget_of, is_running
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
@@ -51,7 +53,8 @@ from bot.state.feature_tables.attempts import (
     need_of,
 )
 from bot.state.feature_tables.claims import CLAIMS, Claim, Holder, closers
-from bot.state.feature_tables.repairs import flaws, is_own_branch, open_requests, repair_of
+from bot.state.feature_tables.joint_runs import MEMBERS
+from bot.state.feature_tables.repairs import Flaw, flaws, is_own_branch, open_requests, repair_of
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
@@ -102,7 +105,10 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
         return NOTHING
     if budget.find_wait(call.runner, item, is_named=call.plan == item):
         return NOTHING
-    if budget.obstacle_at(item.repo, None if turn else call.closed):
+    if call.joint and not joining.is_start_allowed(item, call.joint, call.basis, state):
+        return NOTHING
+    shares_pull = not joining.opens_pull(item, call.joint, state)
+    if budget.obstacle_at(item.repo, None if turn or shares_pull else call.closed):
         return NOTHING
     claiming = WorkCalled(item, Verb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claimed := act(claiming, state, now), WorkRefused):
@@ -116,8 +122,10 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     booking = Booking(item, Index(0), call.runner, slot, call.digest, call.lasting, now, turn=turn)
     most_time, most_cost = budget.allowance(run)
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
+    booking = replace(booking, shares_pull=shares_pull)
     begun = AttemptBegun(item, attempt, booking, call.plan, call.skills)
-    return Decision((*(_as_turn(fact, run, state) for fact in claimed), begun))
+    membership = () if turn else joining.begin_member(item, call.joint, call.basis, state)
+    return Decision((*(_as_turn(fact, run, state) for fact in claimed), begun, *membership))
 
 
 def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant) -> Run:
@@ -218,9 +226,29 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
     state = situation.known
     if (booking := booking_of(call.profile, call.token, state)) is None:
         return Decision(charged_late(call, state))
-    item, claim, ended = booking.item, claim_of(booking, state), charged(call, booking)
+    item, ended = booking.item, charged(call, booking)
+    if ended.pull and not call.delivery and _is_for_tests(booking, call.profile, state):
+        ended = replace(ended, only_tested=True)
+    membership = tuple(joining.end_member(call, item, ended.pull, state, situation.now))
+    return _settle_claim(call, ended, booking, situation) + Decision(membership)
+
+
+def _is_for_tests(booking: Booking, profile: str, state: State) -> bool:
+    """Whether the attempt began only because a dependency had changed."""
+    attempt = attempt_in(AGENT_RUNS.of(state).get(booking.item), profile, booking.token)
+    return attempt is not None and attempt.repairs == (Flaw.DEPENDENCY_CHANGED,)
+
+
+def _settle_claim(
+    call: EndCalled, ended: AttemptEnded, booking: Booking, situation: Situation
+) -> Decision:
+    """End the attempt, and put its claim into review or release it."""
+    state = situation.known
+    item, claim = booking.item, claim_of(booking, state)
     if ended.pull is not None:
         facts: tuple[Fact, ...] = (ended,)
+        if ended.only_tested:
+            facts += repairs.postponed(item, state)
         if call.broke_off and booking.turn:
             facts += repairs.keep_requests_open(ended.pull, state)
         delivered = _delivered(ended.pull, item, claim, situation.after(facts).known)
@@ -271,6 +299,8 @@ def chosen(call: LimitsCalled, state: State, now: Instant) -> tuple[Fact, ...]:
 
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, TogetherCalled):
+        yield item_key(inbound.item)
     if not isinstance(inbound, (StartCalled, BeatCalled, EndCalled)):
         return
     item = inbound.item
@@ -282,6 +312,11 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     yield from map(item_key, (ALL_PROFILES, item, *closers(item, state), *filter(None, pulls)))
     if isinstance(inbound, EndCalled):
         yield from (item_key(earlier) for earlier, _ in inbound.given_back)
+    if not isinstance(inbound, BeatCalled):
+        member = MEMBERS.of(state).get(item)
+        joint = inbound.joint if isinstance(inbound, StartCalled) else None
+        for plan in filter(None, (joint, member and member.plan)):
+            yield from map(item_key, joining.list_run_items(plan, state))
 
 
 NEEDS = Needs(_keys)

@@ -46,8 +46,9 @@ class RunWatcher(FeatureWorker):
         if booking.turn or pull is None or pull.id.repo != item.repo:
             return call
         branch = branch_in(await shown(context.send, pull.id, context.state), pull.id)
-        own = is_runners(branch or "", item)
-        return replace(call, ending=Ending.PULL_REQUEST, pull=pull.id) if own else call
+        if not branch or not is_runners(branch, item, context.state):
+            return call
+        return replace(call, ending=Ending.PULL_REQUEST, pull=pull.id, branch=branch)
 
     def _deadlines(self) -> list[tuple[Instant, str, Booking]]:
         context, state = self._context, self._context.state

@@ -90,8 +90,13 @@ class Backlog:
         wanted: Selection,
         skip: Callable[[IssueId], bool] = lambda _: False,
         of_runner: Barriers | None = None,
+        *,
+        unblocked: Collection[IssueId] = (),
     ) -> Ranked | None:
-        """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
+        """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others.
+
+        ``unblocked``: issues that count as ready, since they may begin in a joint run.
+        """
         state, name = caller.state, str(caller.holder)
         skipped, offers = {*self.released(caller.holder.agent)}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
@@ -100,8 +105,12 @@ class Backlog:
         items = board.sorted(plan)
         repairs = self.repairs(caller, plan, wanted)
         answered, others = answered_for(caller.holder, state, caller.ports.now())
-        resumed = [rank for rank in items.ready if rank.item in answered] if answered else []
-        for one in chain(map(Ranker(board.work).ranked, repairs), resumed, items.ready):
+        ranker = Ranker(board.work)
+        ready = items.ready
+        if unblocked:
+            ready = sorted((*ready, *map(ranker.ranked, unblocked)), key=Ranked.order)
+        resumed = [rank for rank in ready if rank.item in answered] if answered else []
+        for one in chain(map(ranker.ranked, repairs), resumed, ready):
             # Others who ask for the caller's own repair are refused, so it does not wait for them.
             asked = one.item in self._asked and not (
                 one.item in repairs and one.item in caller.claims()

@@ -7,7 +7,9 @@ from functools import cache, cached_property
 from bot.api.caller import Caller
 from bot.features.claims.barriers import RunnerBarriers, required_skills, skill_names
 from bot.features.claims.runs import arguments as types
+from bot.features.claims.runs.joining import Wait, map_needed_repositories, opens_pull
 from bot.features.claims.runs.limits import Budget, Obstacle, bookings, budget_of
+from bot.features.claims.runs.service.joint_choice import JointChoice, suppose_choice
 from bot.features.claims.runs.service.units import settings_of
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.repairs import repairable
@@ -17,10 +19,14 @@ from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, Attempt, Need, need_of
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.joint_runs import list_run_members
+from bot.state.feature_tables.repairs import Flaw, flaws
 from bot.text.skills import label_digest
 from bot.vocabulary import Instant, IssueId, RepoId
+from bot.work.graph import reached
 from bot.work.order import Selection
 from bot.work.reasons import Status
+from bot.work.status import Work
 
 ADVICE = {
     "unvouched": "written by nobody with triage rights (`/ecos approve-text` vouches for one)",
@@ -32,6 +38,11 @@ ADVICE = {
     "stopped": "stopped (`/ecos release` ends that)",
     "elsewhere": "with a pull request in another repository",
     "running": "still running",
+    "joint": "in a plan that runs together, which needs a newer runner",
+    "later-tests": "to be tested again once the other issues have joined",
+    Wait.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "
+    "(merge the open ones)",
+    Wait.CLOSED_PULL: "held since the plan's pull request was closed (reopen it, or answer the question)",
     Obstacle.BACKOFF: "in a repository where this machine just failed "
     "(next try at {retry}; `ecos run resume {profile}` tries now)",
     Obstacle.BASE: "in a repository whose base branch fails its set-up or tests "
@@ -59,10 +70,15 @@ class Choice:
         self.outsiders = dict[RepoId, Actor]()
         self._caller, self._runner, self._backlog = caller, asked.runner, backlog
         self._state = caller.state
+        self._can_join = asked.can_join or is_preview
         self._running = {booking.item for booking in bookings(self._state)}
         self._obstacle_at = cache(self._obstacle)
         self.plan = caller.item(asked.plan) if asked.plan else None
         self.issue = caller.item(asked.issue) if asked.issue else None
+        work = backlog.work(caller)
+        if is_preview and asked.together is not None:
+            work = Work(suppose_choice(caller, asked), work.sees, caller.ports.now())
+        self.joint = JointChoice(work)
         repos = None if caller.works == caller.sees else caller.works
         self._wanted = Selection(repos, only=self.issue)
         self.skills = tuple(sorted(map(label_digest, asked.skills)))
@@ -90,7 +106,9 @@ class Choice:
                 failing[item] = last[-1].began
             return item in failing
 
-        best = self._backlog.best(self._caller, self.plan, self._wanted, skip, self._barriers)
+        best = self._backlog.best(
+            self._caller, self.plan, self._wanted, skip, self._barriers, unblocked=self._unblocked
+        )
         return best.item if best else min(failing, key=failing.__getitem__, default=None)
 
     def _showed_fault(self, last_two: Sequence[Attempt]) -> bool:
@@ -98,8 +116,34 @@ class Choice:
             return True
         return sum(attempt.ending in MACHINE_FAULTS for attempt in last_two) == 2
 
-    def _obstacle(self, repo: RepoId, turn: bool) -> Obstacle | None:
-        return self.budget.obstacle_at(repo, None if turn else self.closed)
+    def _obstacle(self, repo: RepoId, has_pull: bool) -> Obstacle | None:
+        return self.budget.obstacle_at(repo, None if has_pull else self.closed)
+
+    @cached_property
+    def _unblocked(self) -> list[IssueId]:
+        """The wanted issues that are blocked for everybody else, but may begin in their joint run."""
+        if not self.joint.unblocked:
+            return []
+        wanted = self._backlog.sorted(self._caller, self.plan, self._wanted).others
+        return [issue for issue in self.joint.unblocked if issue in wanted]
+
+    def _must_tests_wait(self, item: IssueId, plan: IssueId) -> bool:
+        """Whether the repair of ``item`` is only for new tests, and more commits are about to come."""
+        state, pull = self._state, repairable(self._caller, item)
+        if pull is None or flaws(pull, state) != [Flaw.DEPENDENCY_CHANGED]:
+            return False
+        graph = map_needed_repositories(plan, state)
+        repos = {item.repo, *reached(item.repo, graph.__getitem__)}
+        running = self._running.intersection(list_run_members(plan, state))
+        if any(issue.repo in repos for issue in running):
+            return True
+        ready = self._backlog.sorted(self._caller, self.plan, self._wanted).ready
+        earlier_repairs = (issue for issue in self._repairs if issue.repo != item.repo)
+        return any(
+            not self._barrier_at(issue) and not self.why_not(issue)
+            for issue in (*(rank.item for rank in ready), *self._unblocked, *earlier_repairs)
+            if issue.repo in repos and self.joint.find_plan(issue) == plan
+        )
 
     @cached_property
     def _repairs(self) -> list[IssueId]:
@@ -108,8 +152,15 @@ class Choice:
     def why_not(self, item: IssueId) -> str | None:
         """At a limit this is asked of each ready issue, so the limits come first, and once for each repository."""
         state, turn = self._state, item in self._repairs
-        if obstacle := self._obstacle_at(item.repo, turn):
+        plan = self.joint.find_plan(item)
+        if plan and not self._can_join:
+            return "joint"
+        if obstacle := self._obstacle_at(item.repo, turn or not opens_pull(item, plan, state)):
             return obstacle
+        if plan and not turn and (joint_wait := self.joint.find_wait(item)):
+            return joint_wait
+        if plan and turn and self._must_tests_wait(item, plan):
+            return "later-tests"
         if wait := self.budget.find_wait(self._runner, item, is_named=item == self.issue):
             return wait
         if need_of(item, state):
@@ -143,7 +194,7 @@ class Choice:
         if obstacle := self.budget.obstacle(self._runner):
             return obstacle.value, _explained(obstacle, self.budget, self._retry({None}))
         found = backlog.sorted(caller, self.plan, self._wanted)
-        items = (*self._repairs, *(rank.item for rank in found.ready))
+        items = (*self._repairs, *(rank.item for rank in found.ready), *self._unblocked)
         reasons = Counter(ADVICE.get(self._reason(item)) for item in items)
         if any(self.why_not(item) is Obstacle.PAUSED for item in items):
             return Obstacle.PAUSED.value, _explained(Obstacle.PAUSED, self.budget, "")
@@ -151,6 +202,7 @@ class Choice:
         stopped = sum(need_of(item, self._state) is Need.STOPPED for item in held)
         reasons += Counter({ADVICE["stopped"]: stopped})
         counts = found.counts() | {"on_hold": len(held) - stopped}
+        counts["blocked"] -= len(self._unblocked)
         names = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
         names["retry"] = self._retry({item.repo for item in items})
         parts = [f"{count} {text.format_map(names)}" for text, count in reasons.items() if text]
@@ -173,12 +225,13 @@ class Choice:
 
 def _closed(budget: Budget) -> int:
     """A pull request that ecos has not seen yet is open while its issue is claimed."""
-    state, still_open = budget.state, 0
+    state, still_open = budget.state, set[IssueId]()
     for item, run in AGENT_RUNS.of(state).items():
         if run.pull and run.attempts[-1].profile == budget.profile:
             pull = state.items.get(run.pull)
-            still_open += pull.is_open_pull if pull else item in CLAIMS.of(state)
-    return budget.account.opened - still_open
+            if pull.is_open_pull if pull else item in CLAIMS.of(state):
+                still_open.add(run.pull)
+    return budget.account.opened - len(still_open)
 
 
 def _explained(obstacle: Obstacle, budget: Budget, retry: str) -> str:

@@ -16,6 +16,7 @@ from bot.features.claims.runs import rules
 from bot.features.claims.runs.arguments import NEEDS
 from bot.features.claims.runs.branches import is_runners
 from bot.features.claims.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
+from bot.features.claims.runs.joining import find_closed_pull
 from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service import listing, requesting
 from bot.features.claims.runs.service.pulls import branch_of
@@ -31,6 +32,7 @@ from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.runtime.freshness import Staleness
 from bot.record.clients import NOT_STARTED, Ending, Grant
 from bot.record.policy import AGENT_NAME, Agent
+from bot.record.text import Text
 from bot.state.feature_tables.agents import agent_named
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -43,7 +45,9 @@ from bot.state.feature_tables.attempts import (
     need_of,
 )
 from bot.state.feature_tables.claims import Holder, deciding_pull
+from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.holds import QUESTIONS
+from bot.state.feature_tables.joint_runs import MEMBERS
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.feature_tables.standing_back import stands_back
 from bot.state.visibility import may_know
@@ -62,7 +66,7 @@ class RunService:
         self.folded = self._starter.conflicts.folded
         self.reports = Reports()
         self._report = group.at_all("runs.report", Report, self.reports.put)
-        self._own_pulls = deque[IssueId](maxlen=1_000)
+        self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
 
     async def enroll(self, caller: Caller, asked: types.Enroll) -> str:
         """An agent that exists keeps its rights."""
@@ -101,6 +105,12 @@ class RunService:
         request = RunRequest(KEY_HOLDER, asked.profile and _known(caller, asked.profile))
         await requesting.request_run(self._calls, caller, item, request, asked.approved)
         return str(caller.name(item))
+
+    async def choose_together(self, caller: Caller, asked: types.Together) -> str:
+        """Only the terminal has this right. Returns the plan's name."""
+        plan = caller.item(asked.plan)
+        await requesting.choose_together(self._calls, caller, plan, KEY_HOLDER, asked.together)
+        return str(caller.name(plan))
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         slot = await _agent(caller, asked.profile, f"{asked.runner}-{asked.slot}")
@@ -175,14 +185,16 @@ class RunService:
     async def _overtaken(self, caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
         """Somebody else has opened a pull request for the issue meanwhile."""
         item, pull = booking.item, deciding_pull(booking.item, caller.state)
-        if booking.turn or pull is None or pull.id in self._own_pulls:
+        if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
             return None
         if caller.work().status(item) is not Status.IN_REVIEW:  # an outsider's that is idle
             return None
         with suppress(Outage):  # the next beat asks again
-            if pull.id.repo != item.repo or not is_runners(await branch_of(caller, pull.id), item):
+            if pull.id.repo != item.repo or not is_runners(
+                await branch_of(caller, pull.id), item, caller.state
+            ):
                 return Ending.STOPPED, "somebody else's pull request closes the issue"
-            self._own_pulls.append(pull.id)
+            self._own_pulls.append((item, pull.id))
         return None
 
     async def end(self, caller: Caller, asked: types.End) -> types.EndResult:
@@ -208,19 +220,45 @@ class RunService:
             broke_off=asked.broke_off,
             given_back=_find_attempts(caller, asked.give_back),
         )
+        call, delivered_texts = self._add_delivery(caller, call, booking, asked.delivered)
         self._report(Report(item, call.token, call.time, call.cost, asked.output))
         need = rules.need_after(
             rules.charged(call, booking), booking, caller.state, caller.ports.now()
         )
         texts = question_for(self._calls, caller, item, need)
         await self._calls.decide(
-            replace(call, need=need, question=texts[0].id if texts else None), *texts
+            replace(call, need=need, question=texts[0].id if texts else None),
+            *texts,
+            *delivered_texts,
         )
         if need and need_of(item, caller.state):
             return types.EndResult(f"It waits for a person: {NEEDS[need]}.", asked=True)
         return types.EndResult(
             "It is in review." if ending is Ending.PULL_REQUEST else "It is given back."
         )
+
+    def _add_delivery(
+        self, caller: Caller, call: EndCalled, booking: Booking, delivered: types.Delivered | None
+    ) -> tuple[EndCalled, list[Text]]:
+        """Return ``call`` with what was pushed, and the texts to store. They are erased with the issue."""
+        if delivered is None or call.pull is None or call.ending is not Ending.PULL_REQUEST:
+            return call, []
+        summary, tests = (
+            self._calls.text(words, call.item) if words else None
+            for words in (delivered.summary, "\n".join(delivered.tests))
+        )
+        delivery = Delivery(
+            call.pull,
+            delivered.commit,
+            summary.id if summary else None,
+            tests.id if tests else None,
+            is_repair=booking.turn,
+            broke_off=call.broke_off,
+        )
+        # The name of any other branch has words of the issue's title, which must stay erasable.
+        branch = delivered.branch if call.item in MEMBERS.of(caller.state) else ""
+        texts = [text for text in (summary, tests) if text]
+        return replace(call, delivery=delivery, branch=branch), texts
 
     async def note_base(self, caller: Caller, asked: types.BaseReport) -> bool:
         """Record how the base of a waiting repository did. Returns whether the repository still waits."""
@@ -322,6 +360,9 @@ def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None
         return Ending.STOPPED, "the issue is on hold"
     if work.status(item) is Status.BLOCKED:
         return Ending.BLOCKED, "the issue is blocked"
+    member = MEMBERS.of(state).get(item)
+    if member and find_closed_pull(member.plan, item.repo, state):
+        return Ending.STOPPED, "the pull request of its plan was closed"
     if rules.claim_of(booking, state) is None:
         return Ending.STOPPED, "its claim has ended"
     if budget_of(caller.holder.agent, state, caller.ports.now()).pause == Pause():

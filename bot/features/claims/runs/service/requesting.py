@@ -4,10 +4,13 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as types
+from bot.features.claims.runs.joint_facts import TogetherCalled
 from bot.features.claims.runs.requests import RunCalled, ShownText
 from bot.features.claims.runs.service.issue_text import digest_known_text, is_vouched
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.run_requests import RunRequest, lacks_label
 from bot.vocabulary import IssueId
+from bot.work.joint import map_joint_plans
 from bot.work.plan import contained
 from bot.work.status import Work, is_workable
 
@@ -75,3 +78,26 @@ async def request_run(
     _, refusals = await calls.decide(RunCalled(item, request, shown))
     if refusals:
         raise not_approved if is_workable(item, caller.state) else no_work
+
+
+def check_together(caller: Caller, plan: IssueId) -> None:
+    """Raise UserMistake unless the issues of ``plan`` can run together."""
+    work, name = caller.work(), caller.name(plan)
+    if not is_workable(plan, caller.state) or not is_plan(plan, work):
+        raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
+    plans = map_joint_plans(work)
+    for issue in list_issues_to_run(plan, work):
+        if (other := plans.get(issue, plan)) != plan:
+            raise UserMistake(
+                f"{caller.name(issue)} already runs together with {caller.name(other)}: "
+                f"end that first, with `ecos run {caller.name(other)} --no-together`"
+            )
+
+
+async def choose_together(
+    calls: Calls, caller: Caller, plan: IssueId, by: Actor, together: bool
+) -> None:
+    """Record whether the issues of ``plan`` run together. Raises UserMistake or Outage."""
+    if together:
+        check_together(caller, plan)
+    await calls.decide(TogetherCalled(plan, by, together))

@@ -19,7 +19,9 @@ from bot.features.claims.runs.limits import budget_of, is_requested_despite_base
 from bot.features.claims.runs.rules import claim_of, prepare_run, started, time_until_lost
 from bot.features.claims.runs.service.choice import Choice
 from bot.features.claims.runs.service.issue_text import IssueChanges, digest_known_text, is_vouched
+from bot.features.claims.runs.service.joint_choice import describe_joint, suppose_choice
 from bot.features.claims.runs.service.pulls import Conflicts, branch_of
+from bot.features.claims.runs.service.requesting import check_together
 from bot.features.claims.runs.service.units import left, settings_of
 from bot.features.claims.runs.texts import question
 from bot.features.claims.runs.watcher import vanished
@@ -42,12 +44,14 @@ from bot.state.feature_tables.attempts import (
     account_of,
 )
 from bot.state.feature_tables.claims import deciding_pull
+from bot.state.feature_tables.joint_runs import MEMBERS
 from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
 from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.repo_settings import settings_for
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, Instant, IssueId, Language
+from bot.work.joint import list_basis, may_begin
 
 MOST_DEPENDENCIES = 20
 UNSHOWN_PAUSE = Duration(30_000)
@@ -147,7 +151,7 @@ class Starter:
         slots, profile = self._slots(caller, asked), caller.holder.agent
         if job is not None:
             waiting = _list_waiting_repositories(caller, asked.runner)
-            return types.NextResult(slots=slots, job=job, waiting=waiting)
+            return types.NextResult(slots=slots, job=job, waiting=waiting, takes_can_join=True)
         reason, message = "no-slot", f"{profile} has {slots} slots."
         if self._may_start(caller, asked):
             reason, message = await self._why_nothing(caller, asked)
@@ -169,6 +173,7 @@ class Starter:
             reason=reason,
             message=message,
             more=bool(busy or unsure),
+            takes_can_join=True,
             waiting=_list_waiting_repositories(caller, asked.runner),
         )
 
@@ -214,7 +219,7 @@ class Starter:
         if held and ((pull and not booking.turn) or await self._vouched(caller, item)):
             branch = await branch_of(caller, pull.id) if pull else None
             job = await self._describe_job(caller, item, pull.id if pull else None, branch)
-            if booking.turn or pull is None or is_runners(job.branch or "", item):
+            if booking.turn or pull is None or is_runners(job.branch or "", item, caller.state):
                 secret, time = new_token(), time_until_lost(booking, now)
                 await self._calls.decide(
                     BeatCalled(item, profile, booking.token, time, None, digest_of(secret))
@@ -260,7 +265,7 @@ class Starter:
         if job is None or self._backlog.stale.is_stale(item, caller.work()):
             return None
         call, texts = self._call(caller, asked, item, pull)
-        if not _decide_start(caller, call, caller.state):
+        if (call.joint and not asked.can_join) or not _decide_start(caller, call, caller.state):
             return None
         budget = budget_of(caller.holder.agent, caller.state, caller.ports.now())
         is_named = call.plan == item or is_requested_despite_base(item, caller.state)
@@ -270,9 +275,18 @@ class Starter:
         return self._job(caller, job, secret)
 
     def _call(
-        self, caller: Caller, asked: types.Next, item: IssueId, pull: IssueId | None
+        self,
+        caller: Caller,
+        asked: types.Next,
+        item: IssueId,
+        pull: IssueId | None,
+        *,
+        is_preview: bool = False,
     ) -> tuple[StartCalled, tuple[Text, ...]]:
-        choice, lasting = self._choice(caller, asked), Duration(asked.lasting * 1000)
+        choice, lasting = (
+            self._choice(caller, asked, is_preview=is_preview),
+            Duration(asked.lasting * 1000),
+        )
         run = prepare_run(item, pull, caller.state, caller.ports.now())
         need = choice.budget.need(run, turn=pull is not None)
         texts = question_for(self._calls, caller, item, need)
@@ -280,6 +294,8 @@ class Starter:
         call = replace(
             call, closed=choice.closed, plan=choice.issue or choice.plan, skills=choice.skills
         )
+        if pull is None and (plan := choice.joint.find_plan(item)):
+            call = replace(call, joint=plan, basis=tuple(list_basis(item, caller.work())))
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
     async def _describe_job(
@@ -288,11 +304,20 @@ class Starter:
         """The job without what the log decides. A waived dependency is left out: it would hold the pull request."""
         row = await caller.titled(item)
         work, state, name = caller.work(), caller.state, str(caller.name(item))
-        needed = (
-            str(caller.name(dependency.item))
+        unmerged = [
+            issue
+            for issue in list_basis(item, work)
+            if issue.repo != item.repo and issue in MEMBERS.of(state)
+        ]
+        met = [
+            dependency.item
             for dependency in work.dependencies(item)
-            if not dependency.order
-            if work.is_met(item, dependency) and may_know(state, dependency.item.repo, item.repo)
+            if not dependency.order and work.is_met(item, dependency)
+        ]
+        needed = (
+            str(caller.name(blocker))
+            for blocker in (*unmerged, *met)
+            if may_know(state, blocker.repo, item.repo)
         )
         return types.Job(
             item=name,
@@ -314,11 +339,13 @@ class Starter:
             return None
         digest = digest_known_text(caller, booking.item)
         job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
-        return _completed(caller.state, job, booking)
+        return _completed(caller, caller.state, job, booking)
 
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
         """Each start is decided on a copy of the state, so that the next one sees its use of the limits."""
-        state, now, jobs = caller.state.branch(), caller.ports.now(), list[types.Job]()
+        if asked.plan and asked.together:
+            check_together(caller, caller.item(asked.plan))
+        state, now, jobs = suppose_choice(caller, asked), caller.ports.now(), list[types.Job]()
         tried = self._list_postponed(caller)
         while len(jobs) < self._slots(caller, asked):
             item = self._choice(caller, asked, is_preview=True).best(tried)
@@ -334,13 +361,13 @@ class Starter:
             pull = repairable(caller, item)
             if (offered := await self._offered(caller, item, pull)) is None:
                 continue
-            call, _ = self._call(slot, asked, item, pull)
+            call, _ = self._call(slot, asked, item, pull, is_preview=True)
             facts = _decide_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
                     fold(state, fact, Index(state.applied + 1 + len(jobs)), now)
                 booking = account_of(caller.holder.agent, state).running[-1]
-                job = _completed(state, offered, booking)
+                job = _completed(caller, state, offered, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
 
@@ -348,7 +375,8 @@ class Starter:
 def _decide_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
     """Return the facts that the log would add for ``call``: none if it is refused."""
     claiming = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
-    if forbidden(claiming, caller.work()):
+    is_unblocked = call.joint and may_begin(call.item, call.joint, caller.work())
+    if not is_unblocked and forbidden(claiming, caller.work()):
         return ()
     return started(call, state, caller.ports.now()).facts
 
@@ -367,14 +395,17 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
     )
 
 
-def _completed(state: State, job: types.Job, booking: Booking) -> types.Job | None:
+def _completed(caller: Caller, state: State, job: types.Job, booking: Booking) -> types.Job | None:
     if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
         return None
     attempt = run.attempts[-1]
     budget = budget_of(attempt.profile, state, booking.seen, booking.declared)
     after_failure = replace(run, used=run.used + booking.use)
+    member = MEMBERS.of(state).get(booking.item)
     return replace_struct(
         job,
+        joint=describe_joint(caller, booking.item, member.plan) if member else None,
+        takes_delivery=True,
         attempt=attempt.number,
         turn=run.total.turns + 1 if booking.turn else 0,
         token=booking.token,

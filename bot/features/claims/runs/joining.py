@@ -1,0 +1,188 @@
+"""Decides who begins in a joint run and who has joined it, and notes what each attempt delivered. Pure."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from enum import StrEnum
+
+from bot.features.claims.repairs.facts import RepairNoted
+from bot.features.claims.runs.branches import name_joint_branch
+from bot.features.claims.runs.facts import EndCalled
+from bot.features.claims.runs.joint_facts import (
+    MemberBegun,
+    MemberChanged,
+    MemberLeft,
+    TogetherCalled,
+    TogetherChosen,
+    WorkDelivered,
+)
+from bot.frozen import replace
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import Inbound
+from bot.record.kind import Fact
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUNS,
+    MEMBERS,
+    Member,
+    find_first_member,
+    find_joined_pull,
+    has_state,
+    list_members,
+    list_run_members,
+)
+from bot.state.feature_tables.repairs import Flaw, Request, repair_of
+from bot.state.model import State
+from bot.vocabulary import Instant, IssueId, ItemState, RepoId
+from bot.work.graph import reached
+
+
+class Wait(StrEnum):
+    """Why an issue of a joint run does not begin now."""
+
+    NEXT_ROUND = "next-round"
+    """Two pull requests would wait for each other."""
+    CLOSED_PULL = "closed-pull"
+    """The run's pull request in its repository was closed, and a person has not yet said how to go on."""
+
+
+def decide_together(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the operator's choice for a plan."""
+    if not isinstance(inbound, TogetherCalled):
+        return NOTHING
+    chosen = TogetherChosen(inbound.item, inbound.by, inbound.together)
+    return Decision((chosen, OperatorAnswered(())))
+
+
+def find_wait(
+    issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
+) -> Wait | None:
+    """Find why ``issue``, built on the issues ``basis``, must not begin in the run of ``plan``."""
+    closed = find_closed_pull(plan, issue.repo, state)
+    if closed and find_first_member(closed, state) != issue:  # That one gets the question.
+        return Wait.CLOSED_PULL
+    graph = map_needed_repositories(plan, state)
+    for need in _list_needs(issue, basis, state):
+        if issue.repo in reached(need.repo, graph.__getitem__):
+            return Wait.NEXT_ROUND
+    return None
+
+
+def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
+    """Find the run's pull request in ``repo`` that was closed unmerged, and still has open issues."""
+    pulls = {member.pull for member in list_run_members(plan, state).values() if member.pull}
+    closed = (pull for pull in pulls if has_state(pull, ItemState.CLOSED, state))
+    own = (pull for pull in closed if pull.repo == repo and find_first_member(pull, state))
+    return min(own, default=None)
+
+
+def map_needed_repositories(plan: IssueId, state: State) -> defaultdict[RepoId, set[RepoId]]:
+    """Map each repository to those whose unmerged work its pull request and its running attempts build on."""
+    graph = defaultdict[RepoId, set[RepoId]](set)
+    for issue, member in list_run_members(plan, state).items():
+        if _is_under_way(member, state):
+            unmerged = (
+                need for need in member.needs if not has_state(need, ItemState.MERGED, state)
+            )
+            graph[issue.repo].update(need.repo for need in unmerged)
+    return graph
+
+
+def opens_pull(issue: IssueId, plan: IssueId | None, state: State) -> bool:
+    """Whether ``issue`` needs a new pull request: the run of ``plan`` has none there, and none is coming."""
+    members = list_run_members(plan, state) if plan else {}
+    return not any(
+        other.repo == issue.repo and _is_under_way(member, state)
+        for other, member in members.items()
+    )
+
+
+def _is_under_way(member: Member, state: State) -> bool:
+    """Whether it runs, or its pull request is open. That may be too new to be known."""
+    known = state.items.get(member.pull) if member.pull else None
+    return known is None or known.is_open_pull
+
+
+def _list_needs(issue: IssueId, basis: Iterable[IssueId], state: State) -> tuple[IssueId, ...]:
+    pulls = (find_joined_pull(blocker, state) for blocker in basis if blocker.repo != issue.repo)
+    unmerged = {pull for pull in pulls if pull and not has_state(pull, ItemState.MERGED, state)}
+    return tuple(sorted(unmerged))
+
+
+def is_start_allowed(
+    issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
+) -> bool:
+    """Check again, with the log's state, what the service saw when it chose ``issue``."""
+    run, members = JOINT_RUNS.of(state).get(plan), list_run_members(plan, state)
+    if run is None or run.is_ended:
+        return False
+    if not all(blocker in members and find_joined_pull(blocker, state) for blocker in basis):
+        return False
+    return find_wait(issue, plan, basis, state) is None
+
+
+def begin_member(
+    issue: IssueId, plan: IssueId | None, basis: Collection[IssueId], state: State
+) -> Iterator[Fact]:
+    """Yield the facts of a new start of ``issue``: in the run of ``plan``, or else alone."""
+    earlier = MEMBERS.of(state).get(issue)
+    if earlier and earlier.pull and has_state(earlier.pull, ItemState.CLOSED, state):
+        # Its question has an answer, which is for all issues of that pull request.
+        yield from map(MemberLeft, list_members(earlier.pull, state))
+    elif earlier:
+        yield MemberLeft(issue)
+    if plan:
+        yield MemberBegun(issue, plan, _list_needs(issue, basis, state))
+
+
+def end_member(
+    call: EndCalled, issue: IssueId, pull: IssueId | None, state: State, now: Instant
+) -> Iterator[Fact]:
+    """Yield the facts of the end of an attempt at ``issue``, whose work is in ``pull`` if it succeeded."""
+    member = MEMBERS.of(state).get(issue)
+    is_joining = member is not None and member.pull is None
+    if pull is None:
+        if is_joining:
+            yield MemberLeft(issue)
+        return
+    if call.delivery:
+        yield WorkDelivered(issue, call.delivery)
+    if member is None:
+        return
+    if is_joining:
+        branch = call.branch or name_joint_branch(member.plan)
+        yield MemberChanged(issue, replace(member, pull=pull, branch=branch))
+        yield from _replace_closed_needs(member.plan, pull, state)
+    if is_joining or call.delivery:
+        yield from _ask_for_tests(member.plan, pull, call, state, now)
+
+
+def _replace_closed_needs(plan: IssueId, pull: IssueId, state: State) -> Iterator[Fact]:
+    """What was built on a closed pull request now needs ``pull``, in which that work is done again."""
+    for issue, member in list_run_members(plan, state).items():
+        own = (need for need in member.needs if need.repo == pull.repo and need != pull)
+        if closed := {need for need in own if has_state(need, ItemState.CLOSED, state)}:
+            needs = tuple(sorted({*member.needs, pull} - closed))
+            yield MemberChanged(issue, replace(member, needs=needs))
+
+
+def _ask_for_tests(
+    plan: IssueId, pushed: IssueId, call: EndCalled, state: State, now: Instant
+) -> Iterator[Fact]:
+    """Ask for new tests of the pull requests that were built on ``pushed``, directly or not."""
+    graph = map_needed_repositories(plan, state)
+    members = list_run_members(plan, state).values()
+    pulls = {member.pull for member in members if member.pull and _is_under_way(member, state)}
+    request = Request(f"{Flaw.DEPENDENCY_CHANGED}:{call.token}", now)
+    for pull in sorted(pulls):
+        if pull.repo != pushed.repo and pushed.repo in reached(pull.repo, graph.__getitem__):
+            repair = repair_of(pull, state)
+            others = (other for other in repair.requests if other.flaw is not request.flaw)
+            yield RepairNoted(pull, replace(repair, requests=(*others, request)))
+
+
+def list_run_items(plan: IssueId, state: State) -> set[IssueId]:
+    """List the items that a decision about the run of ``plan`` reads."""
+    members = list_run_members(plan, state)
+    pulls = {pull for member in members.values() for pull in (member.pull, *member.needs) if pull}
+    return {plan, *members, *pulls}

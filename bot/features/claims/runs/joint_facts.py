@@ -1,0 +1,119 @@
+"""The facts about joint runs and deliveries, and how they change the state."""
+
+from bot.frozen import replace
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.inbound import FeatureInbound
+from bot.record.kind import Fact, kind
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.attempts import AGENT_RUNS, KEPT_ATTEMPTS
+from bot.state.feature_tables.deliveries import DELIVERIES, Delivery
+from bot.state.feature_tables.joint_runs import JOINT_RUNS, MEMBERS, JointRun, Member
+from bot.state.fold.facts import Fold
+from bot.state.model import State
+from bot.vocabulary import Index, Instant, IssueId
+
+
+@kind("together-called")
+class TogetherCalled(FeatureInbound):
+    """The operator asks that the issues of the plan ``item`` run together, or no longer."""
+
+    item: IssueId
+    by: Actor
+    together: bool
+
+
+@kind("together-chosen")
+class TogetherChosen(Fact):
+    item: IssueId
+    by: Actor
+    together: bool
+
+
+@kind("member-begun")
+class MemberBegun(Fact):
+    """An attempt at ``item`` begins in the run of ``plan``. Its token is the index of this fact."""
+
+    item: IssueId
+    plan: IssueId
+    needs: tuple[IssueId, ...]
+
+
+@kind("member-changed")
+class MemberChanged(Fact):
+    item: IssueId
+    member: Member
+
+
+@kind("member-left")
+class MemberLeft(Fact):
+    """The attempt at ``item`` failed, or its work is to be done again."""
+
+    item: IssueId
+
+
+@kind("work-delivered")
+class WorkDelivered(Fact):
+    item: IssueId
+    delivery: Delivery
+
+
+def _choose(branch: State, fact: TogetherChosen, index: Index, now: Instant) -> None:
+    run = JOINT_RUNS.of(branch).get(fact.item)
+    if run is None and not fact.together:
+        return
+    members = run.members if run else ()
+    JOINT_RUNS.put(branch, fact.item, JointRun(fact.by, members, not fact.together), index)
+
+
+def _begin(branch: State, fact: MemberBegun, index: Index, now: Instant) -> None:
+    MEMBERS.put(branch, fact.item, Member(fact.plan, index, fact.needs), index)
+    run = JOINT_RUNS.of(branch).get(fact.plan)
+    if run and fact.item not in run.members:
+        JOINT_RUNS.put(branch, fact.plan, replace(run, members=(*run.members, fact.item)), index)
+
+
+def _change(branch: State, fact: MemberChanged, index: Index, now: Instant) -> None:
+    MEMBERS.put(branch, fact.item, fact.member, index)
+
+
+def _leave(branch: State, fact: MemberLeft, index: Index, now: Instant) -> None:
+    MEMBERS.drop(branch, fact.item, index)
+    run = AGENT_RUNS.of(branch).get(fact.item)
+    if run and run.pull:  # Otherwise it would get a question of its own about that pull request.
+        AGENT_RUNS.put(branch, fact.item, replace(run, pull=None), index)
+
+
+def _deliver(branch: State, fact: WorkDelivered, index: Index, now: Instant) -> None:
+    deliveries = (*DELIVERIES.of(branch).get(fact.item, ()), fact.delivery)
+    DELIVERIES.put(branch, fact.item, deliveries[-KEPT_ATTEMPTS:], index)
+
+
+FOLDS = (
+    Fold(TogetherChosen, _choose),
+    Fold(MemberBegun, _begin),
+    Fold(MemberChanged, _change),
+    Fold(MemberLeft, _leave),
+    Fold(WorkDelivered, _deliver),
+)
+SENTENCES = (
+    LogDescription(
+        TogetherCalled, lambda call, log: f"{call.by.login} chose how {log.item(call.item)} runs"
+    ),
+    LogDescription(
+        TogetherChosen,
+        lambda fact, log: (
+            f"the issues of {log.item(fact.item)} run {'together' if fact.together else 'apart'}"
+        ),
+    ),
+    LogDescription(
+        MemberBegun,
+        lambda fact, log: f"{log.item(fact.item)} begins in the run of {log.item(fact.plan)}",
+    ),
+    LogDescription(
+        MemberChanged, lambda fact, log: f"{log.item(fact.item)} has its place in a joint run"
+    ),
+    LogDescription(MemberLeft, lambda fact, log: f"{log.item(fact.item)} left its joint run"),
+    LogDescription(
+        WorkDelivered, lambda fact, log: f"a runner pushed a commit for {log.item(fact.item)}"
+    ),
+)

@@ -1,0 +1,302 @@
+"""The issues of a plan share one pull request in each repository, and build on each other before any merge."""
+
+import random
+from graphlib import TopologicalSorter
+
+import pytest
+
+from bot.errors import UserMistake
+from bot.features.claims.runs import arguments as runs
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.state.feature_tables.attempts import AGENT_RUNS, account_of
+from bot.state.feature_tables.deliveries import DELIVERIES
+from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_needed_pulls
+from bot.work.status import for_readers
+from tests.features.claims.harness import MINUTE
+from tests.features.claims.runs.crew import PROFILE
+from tests.features.claims.runs.joint_crew import API, APP, WEB, JointHarness, short
+from tests.replica.harness import place
+
+both_ways = pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
+
+
+def start_chain(*, polls=False):
+    """The first issue and ``second`` are in one repository, and ``third`` is in another."""
+    crew = JointHarness(polls=polls)
+    second = crew.add(API, crew.issue)
+    third = crew.add(WEB, second)
+    crew.settle()
+    return crew, second, third
+
+
+def join_chain(*, polls=False):
+    crew, second, third = start_chain(polls=polls)
+    for _ in range(3):
+        crew.join(crew.job())
+    crew.settle()
+    return crew, second, third
+
+
+@both_ways
+def test_each_issue_begins_as_soon_as_its_blocker_has_joined(polls):
+    crew, second, third = start_chain(polls=polls)
+    first = crew.job()
+    assert first.joint.branch.startswith(f"ecos/plan-{place(crew.plan).number}-")
+    assert crew.next(2).job is None
+    api = crew.join(first)
+    assert [crew.standing(crew.issue), crew.standing(second)] == ["in review", "blocked"]
+
+    job = crew.job()
+    assert (short(job), job.depends_on, crew.standing(second)) == (second, (), "in progress")
+    assert crew.beat(job).stop is None
+    crew.join(job)
+    job = crew.job()
+    assert job.depends_on == (f"gerivdb/{second}",)
+    web = crew.join(job)
+    assert list(list_members(crew.id(api), crew.state)) == [crew.id(crew.issue), crew.id(second)]
+    assert list_needed_pulls(crew.id(web), crew.state) == [crew.id(api)]
+
+    crew.settle()
+    assert crew.standing(third) == "in review"
+    assert account_of(PROFILE, crew.state).opened == 2
+    (delivery,) = DELIVERIES.of(crew.state)[crew.id(third)]
+    assert (delivery.pull, delivery.is_repair) == (crew.id(web), False)
+    assert crew.next().job is None
+
+
+def test_nobody_outside_the_run_builds_on_what_has_joined():
+    crew, second, _ = start_chain()
+    assert "needs a newer runner" in crew.next(can_join=False).message
+    crew.join(crew.job())
+    outside = crew.open("anna", API, "Outside", f"Depends on gerivdb/{crew.issue}")
+    crew.settle()
+    assert crew.next(can_join=False).job is None
+    assert not {second, outside} & {name.partition("/")[2] for name in crew.ready()}
+    assert crew.next(plan=None, issue=outside).job is None
+
+    crew.ask(runs.Together(crew.plan, together=False))
+    assert crew.next().job is None
+
+
+def test_a_sub_plan_counts_once_all_its_work_has_joined():
+    crew = JointHarness()
+    phase = crew.issue
+    for _ in range(2):
+        crew.open("anna", API, "A step", f"Part of gerivdb/{phase}")
+    later = crew.add(API, phase)
+    crew.settle()
+    first, second = crew.job(1), crew.job(2)
+    crew.join(first)
+    assert crew.next().job is None
+    crew.join(second)
+    job = crew.job()
+    assert short(job) == later
+    pull = crew.join(job)
+    crew.settle()
+    assert not list(for_readers(crew.state, None).to_merge(crew.id(pull)))
+
+
+def test_joining_an_open_pull_request_passes_the_limit_of_pull_requests():
+    crew, _, _ = start_chain()
+    crew.limit(open_pull_requests=1)
+    crew.join(crew.job())
+    crew.join(crew.job())
+    assert "open_pull_requests" in crew.next().message
+
+
+def test_a_failed_issue_holds_only_what_needs_it():
+    crew, second, _ = start_chain()
+    crew.limit(attempts=1)
+    crew.join(crew.job())
+    assert crew.end(crew.job(), Ending.TESTS_FAILED).asked
+    other = crew.add(WEB, crew.issue)
+    crew.settle()
+    assert crew.id(second) not in MEMBERS.of(crew.state)
+    assert short(crew.job()) == other
+    assert crew.next(2).job is None
+
+
+@both_ways
+def test_an_issue_that_would_close_a_cycle_waits_for_the_next_round(polls):
+    crew, _, third = start_chain(polls=polls)
+    back = crew.add(API, third)
+    crew.settle()
+    for _ in range(3):
+        crew.join(crew.job())
+    assert "1 waiting for the next round" in crew.next().message
+    crew.settle()
+    crew.finish(acts.MergePull, API)
+    job = crew.job()
+    assert (short(job), job.pull_request) == (back, None)
+
+
+def test_of_two_slots_that_ask_at_once_only_one_may_cross_the_repositories():
+    crew = JointHarness()
+    web = crew.add(WEB)
+    crew.add(API, web)
+    crew.add(WEB, crew.issue)
+    crew.settle()
+    for job in (crew.job(1), crew.job(2)):
+        crew.join(job)
+    answers = crew.ask_at_once(crew.asking(1), crew.asking(2))
+    assert sum(answer.job is not None for answer in answers) == 1
+
+
+@both_ways
+def test_a_request_for_changes_becomes_a_commit_and_the_dependents_are_tested_again(polls):
+    crew, second, third = join_chain(polls=polls)
+    crew.says("anna", second, "/ecos repair round half to even")
+    repair = crew.job()
+    assert (repair.needs_repair, bool(repair.joint)) == (("repair-requested",), True)
+    crew.join(repair)
+    crew.settle()
+
+    retest = crew.job()
+    assert (short(retest), retest.needs_repair) == (third, ("dependency-changed",))
+    crew.end(retest, Ending.PULL_REQUEST, pull_request=retest.pull_request)
+    crew.settle()
+    assert AGENT_RUNS.of(crew.state)[crew.id(third)].used.turns == 0
+    assert crew.next().job is None
+
+
+def test_the_commit_of_another_issue_answers_no_review():
+    crew, _, _ = start_chain()
+    pull = crew.join(crew.job())
+    job = crew.job()
+    crew.settle()
+    crew.does(acts.Review, "marc", pull, "Rename it", False, "changes_requested")
+    crew.join(job)
+    crew.settle()
+    assert crew.job().needs_repair == ("changes-requested",)
+
+
+def test_later_issues_cause_one_new_test_of_the_dependents():
+    crew, _, third = join_chain()
+    crew.add(API, crew.add(API))
+    crew.settle()
+    crew.join(crew.job())
+    crew.settle()
+    last = crew.job()
+    assert not last.turn
+    assert "to be tested again" in crew.next(2).message
+    crew.join(last)
+    assert short(crew.job()) == third
+
+
+@both_ways
+def test_a_closed_pull_request_holds_its_work_with_one_question(polls):
+    crew, second, third = join_chain(polls=polls)
+    fourth = crew.add(APP, third)
+    closed = crew.finish(acts.CloseIssue, API)
+    assert crew.next().job is None
+    crew.settle()
+    issues = (crew.issue, second, third, fourth)
+    assert [bool(open_question(crew.id(issue), crew.state)) for issue in issues] == [1, 0, 0, 0]
+    assert [*map(crew.standing, issues)] == ["on hold", "on hold", "blocked", "blocked"]
+
+    crew.does(acts.ReopenIssue, "anna", closed)
+    assert not open_question(crew.id(crew.issue), crew.state)
+    assert [*map(crew.standing, issues[:3])] == ["in review"] * 3
+    assert short(crew.job()) == fourth
+
+
+def test_after_the_answer_the_issues_are_done_again():
+    crew, second, third = join_chain()
+    crew.finish(acts.CloseIssue, API)
+    assert crew.next().job is None
+    crew.settle()
+    crew.says("anna", crew.issue, "Try again, with less code.")
+    for issue in (crew.issue, second):
+        job = crew.job()
+        assert (short(job), job.pull_request) == (issue, None)
+        again = crew.join(job)
+    crew.settle()
+    assert list_needed_pulls(crew.id(crew.pulls[WEB]), crew.state) == [crew.id(again)]
+    retest = crew.job()
+    assert (short(retest), retest.needs_repair) == (third, ("dependency-changed",))
+
+
+def test_the_commit_of_a_killed_runner_has_joined():
+    crew, second, _ = start_chain()
+    crew.join(crew.job())
+    pull = crew.join(crew.job(lasting=300), reports=False)
+    crew.wait(15 * MINUTE)
+    assert MEMBERS.of(crew.state)[crew.id(second)].pull == crew.id(pull)
+
+
+def test_a_restarted_runner_gets_its_joint_attempt_back():
+    crew, _, _ = start_chain()
+    crew.join(crew.job())
+    job = crew.job()
+    crew.join(job, reports=False)
+    crew.settle()
+    resumed = crew.job()
+    assert (resumed.resumed, resumed.token, resumed.joint) == (True, job.token, job.joint)
+    assert crew.beat(resumed).stop is None
+
+
+def test_a_dry_run_supposes_the_choice_and_stores_nothing():
+    crew = JointHarness()
+    crew.ask(runs.Together(crew.plan, together=False))
+    assert crew.preview(together=True).jobs[0].joint
+    assert crew.preview().jobs[0].joint is None
+
+
+def test_only_a_plan_runs_together_and_an_issue_only_in_one():
+    crew = JointHarness()
+    other = crew.open("anna", API, "Another plan")
+    crew.part(body=f"Part of gerivdb/{other}")
+    crew.settle()
+    with pytest.raises(UserMistake, match="is no open plan"):
+        crew.ask(runs.Together(crew.issue))
+    with pytest.raises(UserMistake, match="already runs together with"):
+        crew.ask(runs.Together(other))
+
+
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 8))]
+)
+def test_no_issue_begins_outside_its_run_and_no_pull_requests_form_a_cycle(seed):
+    dice, crew = random.Random(seed), JointHarness(polls=seed % 2 == 1)
+    crew.limit(attempts=50)
+    outside = crew.open("anna", WEB, "Outside")
+    crew.act(acts.OpenPull("anna", place(outside).repo, "Fix", f"Closes #{place(outside).number}"))
+    blockers = {crew.issue: []}
+    for _ in range(8):
+        needed = dice.sample(sorted(blockers), min(len(blockers), dice.randint(0, 2)))
+        blockers[crew.add(dice.choice((API, WEB, APP)), *needed)] = needed
+    barred = crew.add(API, crew.issue, outside)
+    crew.settle()
+    running, joined = {}, {}
+
+    def map_needs():
+        needs = {repo: set() for repo in (API, WEB, APP)}
+        for issue in filter(crew.is_open, (*joined, *map(short, running.values()))):
+            repo = issue.partition("#")[0]
+            needs[repo] |= {
+                name.partition("#")[0] for name in filter(crew.is_open, blockers[issue])
+            }
+            needs[repo].discard(repo)
+        return needs
+
+    for _ in range(200):
+        slot = dice.randint(1, 3)
+        if job := running.pop(slot, None):
+            if job.turn:
+                crew.end(job, Ending.PULL_REQUEST, pull_request=job.pull_request)
+            elif dice.random() < 0.2:
+                crew.end(job, Ending.TESTS_FAILED)
+            else:
+                joined[short(job)] = crew.join(job)
+        elif job := crew.next(slot, plan=crew.plan).job:
+            assert short(job) != barred
+            assert all(blocker in joined for blocker in blockers[short(job)])
+            running[slot] = job
+        elif not running and crew.pulls:
+            order = TopologicalSorter(map_needs()).static_order()
+            crew.settle()
+            crew.finish(acts.MergePull, next(repo for repo in order if repo in crew.pulls))
+        TopologicalSorter(map_needs()).prepare()
+    assert not any(map(crew.is_open, blockers))
