@@ -14,7 +14,13 @@ from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.rules import wait_version
 from bot.features.claims.runs.facts import LimitsCalled
 from bot.features.claims.runs.limits import is_base_failing
-from bot.features.claims.runs.service.requesting import TextNotApproved, is_plan, request_run
+from bot.features.claims.runs.service.requesting import (
+    RunsWithOtherPlan,
+    TextNotApproved,
+    choose_together,
+    is_plan,
+    request_run,
+)
 from bot.features.drafts.handlers import JUDGING
 from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.service.writing import RIGHT, split_file
@@ -27,6 +33,7 @@ from bot.record.policy import Agent
 from bot.record.text import Span, Text
 from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
 from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.joint_runs import runs_together
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import without_markup
@@ -219,6 +226,8 @@ async def _run(viewer: Viewer, request: Request) -> str | None:
         raise Forbidden(message("Only the operator may start agents."))
     item, parts = await _item(viewer, request), request.parts
     if is_plan(item, viewer.audience.work):
+        if choice := request.form.get("together"):
+            await _choose_together(item, viewer, parts, together=choice == "yes")
         return await _run_plan(item, viewer, parts)
     wanted = RunRequest(viewer.user, despite_base=is_base_failing(item.repo, parts.state))
     approved, page = request.form.get("approved", ""), f"/issues/{target(viewer, item)}"
@@ -227,6 +236,28 @@ async def _run(viewer: Viewer, request: Request) -> str | None:
     if approved:
         raise UserMistake(_CHANGED)
     return f"{page}/approve"
+
+
+async def _choose_together(plan: IssueId, viewer: Viewer, parts: Parts, *, together: bool) -> None:
+    """Record a new choice, before any issue is requested. Raises Outage."""
+    assert viewer.user is not None
+    if together == runs_together(plan, parts.state):
+        return
+    if not await may_run(viewer, plan.repo):
+        raise Forbidden(message("Only the operator may start agents."))
+    operator = await act_as_operator(parts)
+    try:
+        await wait_for(choose_together(parts.calls, operator, plan, viewer.user, together), TIMEOUT)
+    except RunsWithOtherPlan:
+        # The refusal names that plan, which the viewer may not see.
+        raise UserMistake(
+            message(
+                "Some of its issues already run together with another plan. "
+                "End that first, with ecos run PLAN --no-together."
+            )
+        ) from None
+    except TimeoutError:
+        raise Outage("a form is not decided yet") from None
 
 
 async def _run_plan(plan: IssueId, viewer: Viewer, parts: Parts) -> str | None:

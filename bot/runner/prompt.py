@@ -64,6 +64,7 @@ _SECTIONS = {
     "questions": "Questions and answers",
     "comments": "Comments, the newest first",
     "notes": "Notes of earlier workers, the newest first",
+    "joined_issues": "The other issues of this pull request. The repair may concern any of them",
     "blockers": "What it depends on",
     "plan": "The plan that it belongs to (not your task)",
     "plan_comments": "Maintainers' comments on that plan, the newest first. Keep to what they decide",

@@ -165,3 +165,12 @@ def test_an_issue_that_ecos_filed_with_a_personal_token_names_no_made_up_account
     harness.says("anna", harness.plan, "/ecos approve")
     filed = f"WAZAA#{place(harness.issue).number + 1}"
     assert "opened by ecos<" in Visitor(harness, "anna").html(path_of(filed))
+
+
+def test_run_on_a_plan_offers_one_pull_request_for_each_repository():
+    harness = RunHarness(policy=STRICT)
+    anna, page = Visitor(harness, "anna"), path_of(harness.plan)
+    assert "Together: one for each repository" in anna.html(page)
+    assert 'name="together"' not in anna.html(path_of(harness.issue))
+    press(anna, page, "run", together="yes")
+    assert harness.job(can_join=True).joint

@@ -183,6 +183,17 @@ async def test_a_dry_run_shows_command_and_prompt_and_starts_nothing(lab: Lab) -
 
 
 @in_lab
+async def test_only_a_plan_runs_together(lab: Lab) -> None:
+    plan = lab.open("api", "A plan")
+    part = lab.open("api", "A part", f"Part of {plan}")
+
+    assert "Name the plan" in (await start(lab, "--together"))[1]
+    assert "has no parts" in (await start(lab, str(part), "--together", "--once"))[1]
+    code, said = await start(lab, str(plan), "--together", "--dry-run")
+    assert (code, f"Would start {part}" in said) == (0, True)
+
+
+@in_lab
 async def test_a_workflow_file_waits_for_a_person(lab: Lab) -> None:
     item = lab.open("api", "Change CI")
     lab.scripts.set(item, Step(write={".github/workflows/ci.yml": "on: push\n"}))

@@ -14,6 +14,7 @@ from bot.cli.output.markdown import on_terminal, show_markdown
 from bot.cli.scan.report import Report
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
+from bot.features.claims.runs.joining import map_next_round
 from bot.orchestrator.inputs.incoming_text import lane_of
 from bot.orchestrator.runtime.recovery import received
 from bot.orchestrator.say import replies
@@ -62,6 +63,8 @@ def status_command(
                 show_result(_item_document(found, found.meant(item)) | {"stale": staleness})
             else:
                 _show_item(found, found.meant(item), whole)
+                for wait in _describe_next_round(found, found.meant(item)):
+                    show(wait)
                 warn_if_stale(staleness)
             return
         if wants_json():
@@ -82,7 +85,7 @@ def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
     more = {
         "served": served(found.state),
         "unserved": unserved(found.state, report or {}),
-        "waits": tuple(waits(found.state, found.history, report)),
+        "waits": (*waits(found.state, found.history, report), *_describe_next_round(found)),
         "polling": (report or {}).get("polling"),
         "stale": find_staleness(report, found.state),
         "privacy": list_privacy_warnings(found.state, found.history.text),
@@ -118,7 +121,7 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
     yield f"  undecided   {now.waiting}, and {now.parked} parked", bool(now.parked)
     for row in parked(found.state):
         yield f"              {row.cause}: {row.parked}", True
-    for wait in waits(found.state, found.history, report):
+    for wait in (*waits(found.state, found.history, report), *_describe_next_round(found)):
         yield f"  waits       {wait}", True
     for cycle in now.circles:
         path = " → ".join(map(Sentences(found.audience()).item, cycle.path))
@@ -141,6 +144,16 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
         yield f"  privacy     {warning}", True
     stopped = report is None or report is STOPPED
     yield f"  as of       entry {now.applied}, {when(now.recorded_at)}, term {now.term}", stopped
+
+
+def _describe_next_round(found: Opened, item: IssueId | None = None) -> Iterator[str]:
+    """Say which issues of joint runs wait for the next round. With ``item``, only of that issue or plan."""
+    for issue, plan in map_next_round(found.audience().work).items():
+        if item in (None, issue, plan):
+            yield (
+                f"{ref_of(found.state, issue)} begins in the next round, since two pull requests would wait "
+                f"for each other: merge those of {ref_of(found.state, plan)}"
+            )
 
 
 def _of_scan(now: Overview, found: Opened) -> Iterator[Line]:

@@ -5,11 +5,12 @@ from dataclasses import asdict
 from bot.api.caller import Caller, caller_of
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.signals import drafts
-from bot.features.claims.runs.service.requesting import list_issues_to_run
+from bot.features.claims.runs.service.requesting import is_plan, list_issues_to_run
 from bot.features.drafts.table import OPEN, find_progress, open_at
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
 from bot.record.draft import Purpose
+from bot.state.feature_tables.joint_runs import runs_together
 from bot.state.feature_tables.run_requests import is_requested
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.reasons import Status
@@ -41,7 +42,10 @@ def _build_access(parts: Parts) -> Access:
 
 
 async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> Data:
-    """``splitting``: a proposal is being written, with ``progress``. ``proposal``: the page of one that waits."""
+    """``splitting``: a proposal is being written, with ``progress``. ``proposal``: the page of one that waits.
+
+    ``together``: the present choice for a plan, and ``None`` for any other issue.
+    """
     state = viewer.audience.state
     may_act = is_workable(item, state) and await viewer.may(Permission.TRIAGE, item.repo)
     splits = [*open_at(item, state, Purpose.SPLIT)]
@@ -52,6 +56,7 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         "track": may_act and item not in viewer.audience.work.masters,
         "split": may_act and not (shown or is_splitting),
         "run": has_work_to_run and await may_run(viewer, item.repo),
+        "together": runs_together(item, state) if is_plan(item, viewer.audience.work) else None,
         "splitting": is_splitting,
         "progress": asdict(find_progress(unwritten[0])) if unwritten else None,
         "proposal": f"/drafts/{shown[0]}" if shown else None,

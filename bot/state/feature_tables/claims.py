@@ -7,7 +7,7 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.record.link import Link
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
-from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
 from bot.state.model import State
 from bot.state.tables import FeatureTable, unless_newer
 from bot.state.visibility import may_know_in_reach
@@ -167,8 +167,9 @@ def taken(item: IssueId, state: State) -> Taken | None:
     if pull is not None:
         stage = Stage.IN_REVIEW if pull.is_open_pull else Stage.MERGED
         return Taken(stage, by or f"@{pull.author.login}", pull.id)
-    if find_joined_pull(item, state):  # ecos has not read that on GitHub yet.
-        return Taken(Stage.IN_REVIEW, by)
+    if joined := find_joined_pull(item, state):  # ecos may not have read that on GitHub yet.
+        is_merged = has_state(joined, ItemState.MERGED, state)
+        return Taken(Stage.MERGED if is_merged else Stage.IN_REVIEW, by)
     if claim is not None:
         return Taken(Stage.DONE if claim.stage is Stage.DONE else Stage.CLAIMED, by)
     if assigned:

@@ -41,6 +41,11 @@ MEMBERS = FeatureTable("joint-members", IssueId, Member)
 """By issue."""
 
 
+def runs_together(plan: IssueId, state: State) -> bool:
+    run = JOINT_RUNS.of(state).get(plan)
+    return run is not None and not run.is_ended
+
+
 def list_members(pull: IssueId, state: State) -> dict[IssueId, Member]:
     """List the issues that have joined ``pull``; none if it is no pull request of a joint run."""
     members = MEMBERS.of(state).items()

@@ -25,6 +25,7 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.attempts import AGENT_RUNS, Need, is_runners_claim
 from bot.state.feature_tables.claims import closed_by
+from bot.state.feature_tables.joint_runs import find_first_member
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.text.mentions import Mention
@@ -57,6 +58,8 @@ ROW = CommandSpec(
 
 def _issue(item: IssueId, state: State) -> IssueId:
     """A runner's pull request stands for its issue."""
+    if first := find_first_member(item, state):
+        return first
     runs = AGENT_RUNS.of(state)
     issues = (issue for issue in closed_by(item, state) if issue.repo == item.repo)
     return next((issue for issue in issues if issue in runs and runs[issue].pull == item), item)

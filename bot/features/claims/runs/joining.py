@@ -22,7 +22,6 @@ from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
 from bot.state.feature_tables.joint_runs import (
-    JOINT_RUNS,
     MEMBERS,
     Member,
     find_first_member,
@@ -30,11 +29,14 @@ from bot.state.feature_tables.joint_runs import (
     has_state,
     list_members,
     list_run_members,
+    runs_together,
 )
 from bot.state.feature_tables.repairs import Flaw, Request, repair_of
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.work.graph import reached
+from bot.work.joint import list_basis, map_joint_plans, may_begin
+from bot.work.status import Work
 
 
 class Wait(StrEnum):
@@ -66,6 +68,16 @@ def find_wait(
         if issue.repo in reached(need.repo, graph.__getitem__):
             return Wait.NEXT_ROUND
     return None
+
+
+def map_next_round(work: Work) -> dict[IssueId, IssueId]:
+    """Map the issues that only wait for the next round to their plan."""
+    return {
+        issue: plan
+        for issue, plan in map_joint_plans(work).items()
+        if may_begin(issue, plan, work)
+        if find_wait(issue, plan, list_basis(issue, work), work.state) is Wait.NEXT_ROUND
+    }
 
 
 def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
@@ -113,9 +125,9 @@ def is_start_allowed(
     issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
 ) -> bool:
     """Check again, with the log's state, what the service saw when it chose ``issue``."""
-    run, members = JOINT_RUNS.of(state).get(plan), list_run_members(plan, state)
-    if run is None or run.is_ended:
+    if not runs_together(plan, state):
         return False
+    members = list_run_members(plan, state)
     if not all(blocker in members and find_joined_pull(blocker, state) for blocker in basis):
         return False
     return find_wait(issue, plan, basis, state) is None

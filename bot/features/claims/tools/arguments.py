@@ -158,6 +158,7 @@ class ContextReport(ItemRow, total=False):
     plan: list[ContextEntry]
     plan_comments: list[PlanComment]
     blockers: list[ContextEntry]
+    joined_issues: list[ContextEntry]
     pull_requests: list[PullEntry]
     failed_checks: list[FailedCheck]
     reviews: list[ReviewRow]

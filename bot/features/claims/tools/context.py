@@ -17,6 +17,7 @@ from bot.features.claims.tools.holds import questions
 from bot.features.claims.tools.pull_report import add_to_context
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
+from bot.state.feature_tables.joint_runs import find_joined_pull, list_members
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import reached
 
@@ -33,6 +34,7 @@ LISTS = (
     "failed_checks",
     "reviews",
     "rejections",
+    "joined_issues",
     "decisions",
     "notes",
     "sessions",
@@ -136,6 +138,9 @@ async def context(
     plans, parents = [*filter(work.masters.__contains__, above)], sorted(work.parents(item))
     nearest_plans = [*dict.fromkeys(parents + plans)][:PLANS]
     result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
+    if joined := find_joined_pull(item, state):
+        others = [issue for issue in list_members(joined, state) if issue != item]
+        result["joined_issues"] = [await collect.item(issue, text=True) for issue in others]
     result |= {
         "questions": await questions(caller, item),
         "plan": [await collect.item(plan, text=True) for plan in nearest_plans],
@@ -153,7 +158,8 @@ async def context(
     collect.left_out["untrusted"] = 0 if untrusted else len(collect.untrusted)
     result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names
-    result = fitted(result, asked.size - COUNT_SIZE, LISTS, ("text", "title"))
+    lists = tuple(name for name in LISTS if name in result)
+    result = fitted(result, asked.size - COUNT_SIZE, lists, ("text", "title"))
     if count := result["left_out"].get("decisions"):
         result["left_out"].setdefault("comments", count)
     return cast("tools.ContextReport", result)

@@ -9,7 +9,8 @@ from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.record.clients import Ending
-from bot.work.status import for_readers
+from bot.work.order import open_items, sort_out
+from bot.work.status import Work, for_readers
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import RunHarness
 from tests.replica.harness import place, seeded_store
@@ -87,6 +88,13 @@ class JointHarness(RunHarness):
         pull = self.pulls.pop(repo)
         self.does(act, "anna", pull)
         return pull
+
+    def check_board(self):
+        """The boards that are updated step by step say what a new model says."""
+        for sees, board in self.claims.backlog._boards.items():
+            board.advance(self.state, self.now)
+            work = Work(self.state, sees.__contains__, self.now)
+            assert board.sorted() == sort_out(open_items(work), work)
 
     def preview(self, **more):
         return self.run(self.request(OPERATOR, self.asking(**more), PREVIEW))

@@ -1,15 +1,20 @@
 """The issues of a plan share one pull request in each repository, and build on each other before any merge."""
 
 import random
+from dataclasses import replace
 from graphlib import TopologicalSorter
 
 import pytest
 
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.facts import StartCalled
+from bot.features.claims.runs.joining import map_next_round
+from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
 from bot.state.feature_tables.attempts import AGENT_RUNS, account_of
+from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.deliveries import DELIVERIES
 from bot.state.feature_tables.holds import open_question
 from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_needed_pulls
@@ -126,6 +131,7 @@ def test_an_issue_that_would_close_a_cycle_waits_for_the_next_round(polls):
     for _ in range(3):
         crew.join(crew.job())
     assert "1 waiting for the next round" in crew.next().message
+    assert map_next_round(for_readers(crew.state, None)) == {crew.id(back): crew.id(crew.plan)}
     crew.settle()
     crew.finish(acts.MergePull, API)
     job = crew.job()
@@ -144,12 +150,47 @@ def test_of_two_slots_that_ask_at_once_only_one_may_cross_the_repositories():
     assert sum(answer.job is not None for answer in answers) == 1
 
 
+def test_the_log_refuses_a_start_that_would_close_a_cycle():
+    crew, _, third = join_chain()
+    back = crew.id(crew.add(API, third))
+    crew.settle()
+    call = StartCalled(back, Holder(PROFILE, instance="laptop-1"), "laptop", (), 60_000, "digest")
+    crew.run(
+        crew.log_calls.decide(replace(call, joint=crew.id(crew.plan), basis=(crew.id(third),)))
+    )
+    assert back not in AGENT_RUNS.of(crew.state)
+
+
+def test_the_blocked_label_follows_the_run():
+    crew, second, third = start_chain()
+
+    def list_labelled():
+        crew.settle()
+        issues = crew.world.store.issues
+        return [issue for issue in (second, third) if issues[crew.id(issue)].labels]
+
+    crew.join(crew.job())
+    assert list_labelled() == [second, third]
+    job = crew.job()
+    assert list_labelled() == [third]
+    crew.end(job, Ending.TESTS_FAILED)
+    assert list_labelled() == [second, third]
+    crew.join(crew.job())
+    crew.join(crew.job())
+    assert list_labelled() == []
+    crew.finish(acts.CloseIssue, API)
+    assert list_labelled() == [second, third]
+
+
 @both_ways
 def test_a_request_for_changes_becomes_a_commit_and_the_dependents_are_tested_again(polls):
     crew, second, third = join_chain(polls=polls)
     crew.says("anna", second, "/ecos repair round half to even")
     repair = crew.job()
     assert (repair.needs_repair, bool(repair.joint)) == (("repair-requested",), True)
+    context = crew.call("terminal", tools.Context(repair.item))
+    assert [entry["item"] for entry in context["joined_issues"]] == [f"gerivdb/{second}"]
+    assert [review["text"] for review in context["reviews"]] == ["round half to even"]
     crew.join(repair)
     crew.settle()
 
@@ -166,7 +207,7 @@ def test_the_commit_of_another_issue_answers_no_review():
     pull = crew.join(crew.job())
     job = crew.job()
     crew.settle()
-    crew.does(acts.Review, "marc", pull, "Rename it", False, "changes_requested")
+    crew.does(acts.Review, "tom", pull, "Rename it", False, "changes_requested")
     crew.join(job)
     crew.settle()
     assert crew.job().needs_repair == ("changes-requested",)
@@ -299,4 +340,5 @@ def test_no_issue_begins_outside_its_run_and_no_pull_requests_form_a_cycle(seed)
             crew.settle()
             crew.finish(acts.MergePull, next(repo for repo in order if repo in crew.pulls))
         TopologicalSorter(map_needs()).prepare()
+        crew.check_board()
     assert not any(map(crew.is_open, blockers))

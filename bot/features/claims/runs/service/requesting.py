@@ -19,6 +19,10 @@ class TextNotApproved(UserMistake):
     """Nobody with rights wrote the issue, and the operator has not approved its present text."""
 
 
+class RunsWithOtherPlan(UserMistake):
+    """An issue can be in only one joint run."""
+
+
 def is_plan(item: IssueId, work: Work) -> bool:
     return item in work.masters or bool(work.parts(item))
 
@@ -88,7 +92,7 @@ def check_together(caller: Caller, plan: IssueId) -> None:
     plans = map_joint_plans(work)
     for issue in list_issues_to_run(plan, work):
         if (other := plans.get(issue, plan)) != plan:
-            raise UserMistake(
+            raise RunsWithOtherPlan(
                 f"{caller.name(issue)} already runs together with {caller.name(other)}: "
                 f"end that first, with `ecos run {caller.name(other)} --no-together`"
             )
