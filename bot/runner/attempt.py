@@ -1,6 +1,7 @@
 """One attempt, from its claim to its pull request: prepare, run the agent, judge, push.
 
-``claim.py`` renews the claim meanwhile. Each stage is saved when it begins, so that a killed runner goes on from there.
+``judge.py`` tests and pushes, and ``claim.py`` renews the claim meanwhile. Each stage is saved when it begins,
+so that a killed runner goes on from there.
 """
 
 import asyncio
@@ -16,44 +17,43 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.log import TAIL, add_to_log
+from bot.runner.agents.log import add_to_log
 from bot.runner.blame.owner import Blame
 from bot.runner.blame.trial import prepare_trial
 from bot.runner.claim import Claim
-from bot.runner.delivery import Evidence, deliver, forget_summary, write_commit_message
+from bot.runner.delivery import forget_summary
 from bot.runner.folder import Saved, Stage
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.workspace import (
-    Changes,
     ForeignCommits,
+    JointConflict,
     NeedsPerson,
     PullClosed,
-    Refused,
     Workspace,
 )
+from bot.runner.judge import Judge
 from bot.runner.parts import Event, Parts
 from bot.runner.prompt import Entry
 from bot.runner.question import post_question
 from bot.runner.result import Result
+from bot.runner.siblings import SiblingsUnavailable
 from bot.system.tasks import cancel
 
 GRACE_SECONDS = 20
 """For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
-PUSHES = 3
-"""How often work is tested and a push is tried while people change the branch."""
-LONG_PUSH_SECONDS = 60
-"""After a longer push the machine may have slept, so the issue is checked again before its pull request is opened."""
 _INTERRUPTED = "the agent was interrupted"
 _CUT_SHORT = {
     "limit": Ending.LIMIT,
     "sign-in": Ending.SIGN_IN,
     "quota": Ending.QUOTA,
 }
-_NEEDS_NO_AGENT = {"conflicts", "base-fixed"}
-"""Merging the base may be all that these repairs need."""
+_NEEDS_NO_AGENT = {"conflicts", "base-fixed", "dependency-changed"}
+"""Merging the base, or testing again, may be all that these repairs need."""
 _ENDINGS: dict[type[Exception], Ending] = {
     launch.CannotStart: Ending.NO_PROGRAM,
     ForeignCommits: Ending.FOREIGN_COMMITS,
+    JointConflict: Ending.STOPPED,
+    SiblingsUnavailable: Ending.CLONE_FAILED,
     NeedsPerson: Ending.WORKFLOW_FILES,
     PullClosed: Ending.STOPPED,
     SigningFailed: Ending.SIGNING,
@@ -79,6 +79,7 @@ class Attempt:
         self._parts = parts
         self._files = parts.folder.issue(job.item)
         self._blame = Blame(parts, job, self.claim.trial)
+        self._judge = Judge(parts, self.claim, self._blame)
 
     async def run(self) -> Result:
         """Returns when no process is left. End the claim then."""
@@ -159,15 +160,15 @@ class Attempt:
                 return unfinished
             conflicts = await self._prepare(workspace)
             if was_judging:
-                return await self._judge(
+                return await self._judge.judge_work(
                     workspace, await context, passed_before=saved.stage == "push"
                 )
-            if failure := await self._set_up(workspace):
+            if failure := await self._judge.set_up(workspace):
                 if failure.ending in NOT_STARTED:
                     return failure
                 self._remember(failure)
             elif not conflicts and self._may_need_no_agent(saved, workspace):
-                result = await self._judge(workspace, await context, passed_before=True)
+                result = await self._judge.judge_work(workspace, await context, passed_before=True)
                 if result.ending not in (Ending.TESTS_FAILED, Ending.REFUSED):
                     return result
                 self._remember(result)
@@ -181,6 +182,8 @@ class Attempt:
             return False
         if saved.unpushed_turn == self.job.turn and not workspace.set_aside:
             return True
+        if not self.job.turn and self.job.number in workspace.joined:
+            return True
         reasons = {*self.job.needs_repair}
         if "base-fixed" in reasons and not workspace.merges_base:
             return False
@@ -192,7 +195,8 @@ class Attempt:
         if workspace.set_aside:
             detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside}"
             self.claim.report(Event(event="notice", detail=detail))
-        if workspace.branch != branch:  # What earlier attempts did is not on the new branch.
+        # What earlier attempts did is not on a new branch, unless that is the next round of a plan's.
+        if workspace.branch != branch and not self.job.joint:
             self._update(failure="", output="", broke_off=False, text_digest="", misses_edit=False)
         return conflicts
 
@@ -210,20 +214,6 @@ class Attempt:
 
     def _launch(self, workspace: Workspace) -> launch.Job:
         return self._parts.launch(self.job, workspace)
-
-    async def _set_up(self, workspace: Workspace) -> Result | None:
-        """Run the set-up command, if there is one and it is due. Returns a result if it fails."""
-        if not workspace.needs_setup or not self._parts.profile.setup_for(self.job.repository):
-            return None
-        self.claim.activity = "setting up"
-        await workspace.begin_set_up()
-        ended = await supervise.run_setup(self._launch(workspace))
-        if ended.kind == "exited":
-            await workspace.set_up_done()
-            return None
-        await workspace.undo_set_up()
-        fault = await self._blame.judge_set_up(workspace, ended)
-        return fault or Result(Ending.TESTS_FAILED, ended.detail, ended.output)
 
     async def _work(self, workspace: Workspace, context: Entry, conflicts: Sequence[str]) -> Result:
         """Run the agent, then check, test and push its changes."""
@@ -255,7 +245,7 @@ class Attempt:
             detail = f"{ended.detail}, so the work may not fit the edited issue"
             return Result(Ending.CRASHED, detail)
         may_merge = ended.kind == "exited"
-        result = await self._judge(workspace, context, changes, may_merge=may_merge)
+        result = await self._judge.judge_work(workspace, context, changes, may_merge=may_merge)
         if ended.kind == "crashed" and result.ending in (Ending.NO_CHANGE, Ending.TESTS_FAILED):
             return Result(Ending.CRASHED, f"{ended.detail}, and {result.detail}", result.output)
         return result
@@ -264,7 +254,8 @@ class Attempt:
         self, workspace: Workspace, context: Entry, conflicts: Sequence[str]
     ) -> supervise.Ending:
         """Run the agent. Until it has finished, what is saved says that it broke off."""
-        prompt = self._parts.prompt(self.job, context, conflicts)
+        siblings = [path.name for path in workspace.siblings]
+        prompt = self._parts.prompt(self.job, context, conflicts, siblings)
         forget_summary(self._parts, self.job)
         self._update(
             before=workspace.commit,
@@ -321,93 +312,3 @@ class Attempt:
         if saved.error and has_changed and not self._is_last:
             return Result(Ending.CRASHED, f"{saved.error}, so the work may be unfinished")
         return None
-
-    async def _judge(
-        self,
-        workspace: Workspace,
-        context: Entry,
-        collected: Changes | None = None,
-        *,
-        passed_before: bool = False,
-        may_merge: bool = True,
-    ) -> Result:
-        """Check, test and publish the work.
-
-        ``passed_before``: it needs no agent, and may be on GitHub already. ``may_merge``: a repair that changed
-        nothing publishes a clean merge of a newer base.
-        """
-        try:
-            for _ in range(PUSHES):
-                self.claim.begin_stage("push" if passed_before else "judge", "testing")
-                changes = collected or await workspace.collect()
-                collected = None
-                self.claim.kept_in = (
-                    str(workspace.path) if changes.edited or changes.findings else ""
-                )
-                workspace.refuse_findings(changes)
-                is_idle = bool(self.job.turn) and not (changes.edited or passed_before)
-                if not changes.files or (is_idle and not (may_merge and workspace.merges_base)):
-                    await self.claim.check()  # it may have asked a question
-                    return self._report_no_change()
-                if failure := await self._set_up(workspace):
-                    return failure
-                evidence = await self._gather_evidence(workspace)
-                if failure := await self._test(workspace):
-                    return failure
-                if result := await self._publish(workspace, changes, context, evidence):
-                    return result._replace(broke_off=result.broke_off or is_idle)
-        except Refused as refusal:
-            self.claim.is_publishing = False
-            await self.claim.check()
-            return Result(Ending.REFUSED, str(refusal))
-        raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
-
-    def _report_no_change(self) -> Result:
-        """Pass on the agent's summary, which may say why, to the log and to the next prompt."""
-        summary = self._parts.find_summary(self.job).read_text(self.job.turn)
-        summary = self._parts.secrets(self.job).mask(summary)[:TAIL]
-        if summary:
-            add_to_log(self._files.log, f"--- its summary:\n{summary}")
-        return Result(Ending.NO_CHANGE, "nothing was changed", summary)
-
-    async def _gather_evidence(self, workspace: Workspace) -> Evidence:
-        return Evidence(
-            broke_off=self._files.read().broke_off,
-            ignored=await workspace.find_ignored_sources(),
-            template="" if self.job.turn else await workspace.read_template(),
-        )
-
-    async def _test(self, workspace: Workspace) -> Result | None:
-        """Run the tests, if there are any. Returns a result if they fail."""
-        if not self._parts.profile.test_for(self.job.repository):
-            return None
-        async with workspace.testing():
-            ended = await supervise.run_tests(self._launch(workspace))
-        if ended.kind == "exited":
-            return None
-        await self.claim.check()
-        fault = await self._blame.judge_tests(workspace, ended)
-        return fault or Result(Ending.TESTS_FAILED, ended.detail, ended.output)
-
-    async def _publish(
-        self, workspace: Workspace, changes: Changes, context: Entry, evidence: Evidence
-    ) -> Result | None:
-        """Push, and open the pull request. Returns ``None`` if the branch has changed, so that the tests are stale."""
-        self.claim.begin_stage("push", "pushing")
-        await self.claim.check()
-        self.claim.is_publishing = True  # From here on, stop() lets the push finish.
-        checked_at = time.time()
-        if not await workspace.publish(changes, write_commit_message(self._parts, self.job)):
-            self.claim.is_publishing = False
-            return None
-        if time.time() - checked_at > LONG_PUSH_SECONDS:
-            self.claim.is_publishing = False
-            await self.claim.check()
-            self.claim.is_publishing = True
-        pull = await deliver(self._parts, self.job, workspace, context, evidence)
-        detail = f"{'opened' if pull.created else 'updated'} {self.job.repository}#{pull.number}"
-        if evidence.broke_off:
-            detail += ", although the agent broke off"
-        return Result(
-            Ending.PULL_REQUEST, detail, pull_request=pull.number, broke_off=evidence.broke_off
-        )

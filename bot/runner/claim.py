@@ -95,6 +95,7 @@ class Claim:
             self._output(),
             result.broke_off,
             result.give_back,
+            result.delivered if self.job.takes_delivery else None,
         )
         answer = await self._parts.bot.insist(END, end)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail

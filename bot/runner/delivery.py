@@ -1,18 +1,23 @@
 """Presents pushed work to people: its commit message, and its pull request."""
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
 from msgspec.structs import replace
 
-from bot.features.claims.runs.arguments import Job
+from bot.errors import Outage
+from bot.features.claims.runs.arguments import MOST_TESTS, SUMMARY_SIZE, TEST_SIZE, Delivered, Job
 from bot.runner.comments import comment_once
 from bot.runner.description import (
     Report,
+    add_section,
     write_comment,
     write_description,
+    write_joint_opening,
+    write_joint_title,
     write_mark,
     write_subject,
     write_title,
@@ -25,6 +30,9 @@ from bot.system.terminal import join
 from bot.text.hidden import without_invisible
 from bot.text.secrets import Secrets
 from bot.vocabulary import IssueRef
+
+_EDITS = 3
+"""How often a section is added again, while others replace the description."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,12 +60,22 @@ async def deliver(
 ) -> PullRequest:
     """Open the pull request of a pushed branch, or comment on the one it has. Raises Outage, and may be repeated.
 
-    A description is never written again, since a person may have edited it.
+    Nothing in a description is written again, since a person may have edited it.
     """
     secrets = parts.secrets(job)
     report = _build_report(parts, job, workspace, evidence)
     issue = _mask_text(secrets, context.get("text") or "")
-    body = write_description(job, report, issue, _mask_text(secrets, evidence.template))
+    template = _mask_text(secrets, evidence.template)
+    if job.joint and not job.turn:
+        joint = replace(job.joint, title=_mask_text(secrets, job.joint.title))
+        opening = write_joint_opening(job, joint, template)
+        extend = partial(add_section, job=_mask_title(parts, job), report=report, issue=issue)
+        title = write_joint_title(job, joint)
+        pull = await parts.pulls.open(workspace.ref, workspace.branch, title, extend(opening))
+        if not pull.created:
+            await _extend_description(parts, IssueRef(workspace.ref.repo, pull.number), extend)
+        return pull
+    body = write_description(job, report, issue, template)
     title = write_title(_mask_title(parts, job))
     pull = await parts.pulls.open(workspace.ref, workspace.branch, title, body)
     has_news = report.summary or report.broke_off or report.ignored
@@ -67,6 +85,28 @@ async def deliver(
             parts.pulls.github, ref, write_comment(job, report), write_mark(job, report)
         )
     return pull
+
+
+async def _extend_description(parts: Parts, pull: IssueRef, extend: Callable[[str], str]) -> None:
+    """Edit the description until it stays so. GitHub has no edit that fails if another came first."""
+    for _ in range(_EDITS):
+        description = await parts.pulls.read_description(pull)
+        extended = extend(description)
+        if extended == description:
+            return
+        await parts.pulls.write_description(pull, extended)
+    raise Outage(f"the description of {pull} changes on GitHub all the time")
+
+
+def describe_delivery(parts: Parts, job: Job, workspace: Workspace) -> Delivered:
+    """Return what the bot keeps of a push for the review."""
+    report = _build_report(parts, job, workspace, Evidence())
+    return Delivered(
+        branch=workspace.branch,
+        commit=workspace.published_commit,
+        summary=report.summary[:SUMMARY_SIZE],
+        tests=tuple(command[:TEST_SIZE] for command in report.tests[:MOST_TESTS]),
+    )
 
 
 def clean_text(parts: Parts, job: Job, workspace: Workspace, text: str) -> str:

@@ -7,14 +7,15 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.features.claims.runs.arguments import Job
+from bot.errors import Outage
+from bot.features.claims.runs.arguments import Job, Joint
 from bot.github.own.agent_mark import write_agent_mark
 from bot.github.writes.marker import digest
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
 from bot.text.escape import quoted
 from bot.text.hidden import without_hidden, without_invisible
 from bot.text.links import read_links
-from bot.text.markdown.reader import read
+from bot.text.markdown.reader import LENGTH_LIMIT, read
 from bot.text.outline import outline
 from bot.text.plain import shortened
 from bot.text.relations import grammar
@@ -25,6 +26,8 @@ TITLE_LENGTH = 256
 PART_LENGTH = 8_000
 """Characters of each part of a description. All parts together stay below GitHub's limit of 65,536."""
 _ENTRY_LENGTH = 500
+_SECTION_SHARE = 20
+"""A section takes at most this part of the room that a description has left, so that later issues fit too."""
 _TEXTS = Texts(__file__)
 _BULLET = r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+"
 _LIST_ENTRY = re.compile(
@@ -97,6 +100,64 @@ def write_description(job: Job, report: Report, issue: str = "", template: str =
         length //= 2
 
 
+def write_joint_title(job: Job, joint: Joint) -> str:
+    """Return the title of a plan's pull request."""
+    line = " ".join(without_invisible(joint.title).split()) or _get_texts(job).joint_title()
+    return disarm_words(line)[:TITLE_LENGTH]
+
+
+def write_joint_opening(job: Job, joint: Joint, template: str) -> str:
+    """Return what a plan's pull request says before the sections of its issues."""
+    return _join_blocks(
+        write_agent_mark(digest(joint.branch)),
+        _get_texts(job).joint_opening(),
+        _write_template(template, f"Closes #{job.number}", PART_LENGTH),
+    )
+
+
+def add_section(description: str, job: Job, report: Report, issue: str) -> str:
+    """Return the description of a plan's pull request with the section of ``job``, unless it has that.
+
+    ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
+    """
+    mark = write_agent_mark(digest(f"section {job.number}"))
+    if mark in description:
+        return description
+    elsewhere = (item for item in job.depends_on if not item.startswith(f"{job.repository}#"))
+    trailers = "\n".join((f"Closes #{job.number}", *(f"Depends-On: {item}" for item in elsewhere)))
+    ending = _join_blocks(mark, trailers)
+    for length in (PART_LENGTH, 2_000, 500, 120):
+        section = _write_section(job, report, issue, length)
+        if _is_read(ending, _join_blocks(description, *[section] * _SECTION_SHARE, ending)):
+            return _join_blocks(description, section, ending)
+    # What people wrote may hide all that follows it, as an open code block does.
+    for shortest in (_join_blocks(description, ending), _join_blocks(ending, description)):
+        if _is_read(ending, shortest):
+            return shortest
+    raise Outage(f"the description of the pull request has no room for {job.item}: shorten it")
+
+
+def _write_section(job: Job, report: Report, issue: str, length: int) -> str:
+    texts = _get_texts(job)
+    criteria = "\n".join(f"- {criterion}" for criterion in _find_criteria(issue))
+    return _join_blocks(
+        f"# {quoted(write_title(job), TITLE_LENGTH)}",
+        texts.broke_off() if report.broke_off else "",
+        texts.section_by(profile=report.profile),
+        _write_report(job, report, length),
+        _write_quote(texts.criteria(), criteria, length),
+        texts.issue_heading(),
+    )
+
+
+def _is_read(ending: str, description: str) -> bool:
+    """Tell whether GitHub takes ``description``, and ecos finds the links of ``ending`` in it."""
+    if len(description) > LENGTH_LIMIT:
+        return False
+    found = _read_statements(description)
+    return all(link in found for link in _read_statements(ending)[:-1])
+
+
 def _write_report(job: Job, report: Report, length: int = PART_LENGTH) -> str:
     texts = _get_texts(job)
     return _join_blocks(
@@ -131,6 +192,7 @@ def _write_template(template: str, ending: str, length: int) -> str:
 
 
 def _read_statements(text: str) -> list[object]:
+    """Return the links that ``text`` states, and last the number of statements that ecos cannot read."""
     statements = read_links(read(text), grammar(), description=True)
     links = [(claim.relation, claim.inverse, claim.mention) for claim in statements.claims]
     return [*links, len(statements.unread)]

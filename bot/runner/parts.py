@@ -66,7 +66,8 @@ class Parts:
     async def workspace(self, job: Job) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
         rules = Rules(self.secrets(job), self.profile.allow)
-        return await self.workspaces.of(ref, job.title, job.branch, rules)
+        joint = job.joint.branch if job.joint else ""
+        return await self.workspaces.of(ref, job.title, job.branch, rules, joint)
 
     def launch(self, job: Job, workspace: Workspace) -> launch.Job:
         """How the profile's commands run for ``job``."""
@@ -90,12 +91,15 @@ class Parts:
             dollars=job.dollars_left,
             minutes=None if job.seconds_left is None else job.seconds_left / 60,
             tokens=(self.pulls.token(),),
+            siblings=workspace.siblings,
         )
 
     def find_summary(self, job: Job) -> Summary:
         return Summary(self.folder.issue(job.item).scratch)
 
-    def prompt(self, job: Job, context: Entry, conflicts: Sequence[str] = ()) -> str:
+    def prompt(
+        self, job: Job, context: Entry, conflicts: Sequence[str] = (), siblings: Sequence[str] = ()
+    ) -> str:
         saved = self.folder.issue(job.item).read()
         tests = " && ".join(map(join, self.profile.test_for(job.repository)))
         summary_file = str(self.find_summary(job).file)
@@ -108,5 +112,7 @@ class Parts:
             saved.output,
             summary_file,
             saved.is_outdated(job.text_digest),
+            siblings,
+            "dependency-changed" in job.needs_repair,
         )
         return prompt_for(now, context)

@@ -49,6 +49,17 @@ _EDITED = """\
 
 Its text has changed since the last attempt, whose work is still here. Make that work fit the text above.
 """
+_SIBLINGS = """\
+## Other repositories
+
+These folders have the files of repositories that this work builds on: {folders}.
+Read them, and let the tests use them. Changes there are undone before the tests, and never published.
+"""
+_DEPENDENCY_CHANGED = """\
+## A dependency has changed
+
+A pull request that this one was built on has a new commit. Make the work here fit it.
+"""
 _CONFLICTS = """\
 ## Conflicts
 
@@ -87,6 +98,9 @@ class Situation:
     summary_file: str = ""
     was_edited: bool = False
     """The issue has changed since the work in the workspace was done."""
+    siblings: Sequence[str] = ()
+    """The names of the folders beside the workspace."""
+    has_changed_dependency: bool = False
 
 
 def prompt_for(now: Situation, context: Entry) -> str:
@@ -111,6 +125,10 @@ def _issue(context: Entry) -> Iterator[str]:
 
 
 def _workspace(now: Situation) -> Iterator[str]:
+    if now.siblings:
+        yield _SIBLINGS.format(folders=", ".join(f"`../{name}`" for name in now.siblings))
+    if now.has_changed_dependency:
+        yield _DEPENDENCY_CHANGED
     if now.was_edited:
         yield _EDITED
     if now.conflicts:

@@ -16,6 +16,10 @@ from bot.system.network.proxies import LOOPBACK
 from bot.vocabulary import IssueRef, RepoName
 
 
+class UnreadableRepository(Outage):
+    """It does not exist, or the token cannot read it."""
+
+
 class Remote(Named):
     """A repository on GitHub."""
 
@@ -35,6 +39,10 @@ class _Issue(Shape):
 
 class _File(Shape):
     name: str
+
+
+class _Described(Shape):
+    body: str | None = None
 
 
 class _Branch(Shape):
@@ -69,7 +77,9 @@ class Pulls:
         outcome = await self.github.send(Call(None, "GET", repository_path(repo)))
         remote = if_present(outcome, Remote, f"the repository {repo}")
         if remote is None:
-            raise Outage(f"cannot clone {repo}: it does not exist, or your token cannot read it")
+            raise UnreadableRepository(
+                f"cannot clone {repo}: it does not exist, or your token cannot read it"
+            )
         if not _same_site(self.api_url, remote.clone_url):
             raise Outage(f"cannot clone {repo}: its address is not on the host of {self.api_url}")
         return remote
@@ -131,6 +141,19 @@ class Pulls:
             return found
         answer = spoken(outcome, what)
         raise Outage(f"GitHub refused {what} with {answer.status}: {_why(answer)}")
+
+    async def read_description(self, pull: IssueRef) -> str:
+        call = Call(None, "GET", f"{repository_path(pull.repo)}/pulls/{pull.number}")
+        return parsed(await self.github.send(call), _Described, str(pull)).body or ""
+
+    async def write_description(self, pull: IssueRef, body: str) -> None:
+        path = f"{repository_path(pull.repo)}/pulls/{pull.number}"
+        what = f"the description of {pull}"
+        answer = spoken(
+            await self.github.send(Call(None, "PATCH", path, body={"body": body})), what
+        )
+        if answer.status != 200:
+            raise Outage(f"GitHub refused {what} with {answer.status}: {_why(answer)}")
 
     async def newest(self, repo: RepoName, branch: str) -> PullRequest | None:
         """The open one, or else the last."""

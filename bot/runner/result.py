@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from bot.features.claims.runs.arguments import Delivered
 from bot.record.clients import Ending
 from bot.runner.git.base_copy import Base
 
@@ -18,3 +19,4 @@ class Result(NamedTuple):
     """The tokens of the attempts that failed for the same fault of the profile."""
     base: Base | None = None
     """The base on which set-up or tests have failed."""
+    delivered: Delivered | None = None

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import AsyncIterator
-from contextlib import aclosing
+from contextlib import aclosing, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -26,6 +26,8 @@ from bot.runner.pulls import Pulls
 from bot.runner.slots import Runner
 from bot.vocabulary import Duration
 
+SHARING = {"share_code": [["shop/api", "shop/web"]]}
+
 
 @dataclass
 class Machine:
@@ -37,14 +39,14 @@ class Machine:
     events: list = field(default_factory=list)
     """What the last ``run_once`` reported."""
 
-    async def claim_issue(self, agent: str, test: str = "true") -> Attempt:
+    async def claim_issue(self, agent: str, test: str = "true", slot=1, **keys) -> Attempt:
         """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
-        request = runs.Next(PROFILE, "laptop", limits=runs.Limits(dollars=2))
+        request = runs.Next(PROFILE, "laptop", slot, limits=runs.Limits(slots=slot, dollars=2))
         job = (await self.parts.bot.call(NEXT, request)).job
         assert job
         command = ("sh", "-c", agent, "{dollars}")
-        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
-        return Attempt(replace(self.parts, profile=profile), 1, job, lambda _: None)
+        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),), **keys)
+        return Attempt(replace(self.parts, profile=profile), slot, job, lambda _: None)
 
     def configure(self, **keys):
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
@@ -62,9 +64,15 @@ class Machine:
 
 @pytest.fixture
 async def machine(tmp_path: Path) -> AsyncIterator[Machine]:
-    async with run_lab(tmp_path, shop("api", "web", policy={"trust": []})) as lab:
-        lab.open("api", "Add a table")
-        await lab.stage.rest()
+    async with open_machine(tmp_path, shop("api", "web", policy={"trust": []})) as opened:
+        opened.lab.open("api", "Add a table")
+        await opened.lab.stage.rest()
+        yield opened
+
+
+@asynccontextmanager
+async def open_machine(tmp_path: Path, story) -> AsyncIterator[Machine]:
+    async with run_lab(tmp_path, story) as lab:
         environment = lab.environment()
         offline = asyncio.Event()
 

@@ -53,7 +53,7 @@ def endings(runner: Runner, item: str) -> list[str]:
 
 
 def written(lab: Lab, name: str) -> list[Path]:
-    return [*lab.folder.glob(f"runner/work/*/*/{name}")]
+    return [*lab.folder.glob(f"runner/work/*/*/ecos-work/{name}")]
 
 
 @in_lab

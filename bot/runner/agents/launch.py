@@ -49,7 +49,7 @@ class Job:
 
     ``clone``: git objects that the workspace borrows. ``folder``: private, for this issue, outside the workspace.
     ``environment``: the runner's. ``variables``: for the agent alone. ``dollars`` and ``minutes``: what it may use.
-    ``tokens``: those of the runner, which no log may show.
+    ``tokens``: those of the runner, which no log may show. ``siblings``: the copies beside the workspace.
     """
 
     profile: Profile
@@ -63,6 +63,7 @@ class Job:
     dollars: float | None = None
     minutes: float | None = None
     tokens: tuple[str, ...] = field(default=(), repr=False)
+    siblings: tuple[Path, ...] = ()
 
     @property
     def secrets(self) -> Secrets:
@@ -103,10 +104,12 @@ class Job:
         return self.filled((*wrapper, *command), agent=agent)
 
     def filled(self, command: Command, *, agent: bool = False) -> Command:
-        """An argument with ``{variable}`` is repeated, and one with ``{dollars}`` may be left out; so is its option."""
+        """Repeat an argument and its option for each ``{variable}`` or ``{sibling}``. ``{dollars}`` may drop both."""
         words: list[str] = []
         for word in command:
             names = [*self._own(agent=agent)] if "{variable}" in word else [""]
+            if "{sibling}" in word:
+                names = [str(path) for path in self.siblings]
             if "{dollars}" in word and self.dollars is None:
                 names = []
             has_option = words and words[-1].startswith("-") and not word.startswith("-")
@@ -147,7 +150,7 @@ class Job:
         written = {name: self._fill(text) for name, text in self.profile.environment.items()}
         return environment.FIXED | listed | written | dict(self.variables if agent else {})
 
-    def _fill(self, word: str, variable: str = "") -> str:
+    def _fill(self, word: str, repeated: str = "") -> str:
         values = {
             "prompt_file": self.prompt_file,
             "workspace": self.workspace,
@@ -155,7 +158,8 @@ class Job:
             "files": self.files,
             "profiles": self.profile.folder,
             "id": self.id,
-            "variable": variable,
+            "variable": repeated,
+            "sibling": repeated,
             # For some agents 0 means no limit.
             "dollars": "" if self.dollars is None else f"{max(self.dollars, 0.01):.2f}",
         }
@@ -174,7 +178,7 @@ class Job:
         for option, paths in (
             ("--ro-bind-try", dict.fromkeys((*_SYSTEM, *installed, *shared.read, "{clone}"))),
             ("--bind-try", shared.write),
-            ("--bind", ("{workspace}", "{files}")),
+            ("--bind", ("{workspace}", "{files}", *map(str, self.siblings))),
         ):
             for path in paths:
                 yield from (option, path, path)

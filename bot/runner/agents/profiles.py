@@ -14,6 +14,7 @@ from bot.config.profiles import profile_in
 from bot.config.values import quoted
 from bot.config.variables import is_credential
 from bot.errors import Misconfigured
+from bot.features.claims.runs.arguments import MOST_NAMED_SIBLINGS
 from bot.record.policy import AGENT_NAME
 from bot.runner.agents.output import READERS
 from bot.system.places import config_folder
@@ -21,7 +22,7 @@ from bot.system.places import config_folder
 Command = tuple[str, ...]
 PLACEHOLDERS = (
     *("prompt_file", "workspace", "clone", "files"),
-    *("profiles", "dollars", "id", "variable"),
+    *("profiles", "dollars", "id", "variable", "sibling"),
 )
 PLACEHOLDER = re.compile(r"(?<!\$)\{(\w+)\}")
 LIMITS = (
@@ -32,16 +33,18 @@ LIMITS = (
 MOST_SLOTS = 50
 _SHIPPED = Path(__file__).absolute().with_name("shipped.yml")
 _TEXTS = ("prompt", "task", "issue", "title", "body")
+_STEP_KEYS = ("setup", "test", "siblings")
 _UNITS = {"s": 1, "m": 60, "h": 3600}
 _LONGEST = 24 * 3600
 
 
 @dataclass(frozen=True)
 class Steps:
-    """The commands for one repository. ``None``: those of the profile."""
+    """The commands and siblings for one repository. ``None``: those of the profile."""
 
     setup: tuple[Command, ...] | None = None
     test: tuple[Command, ...] | None = None
+    siblings: tuple[str, ...] | None = None
 
 
 @dataclass(frozen=True)
@@ -66,6 +69,7 @@ class Profile:
     setup: tuple[Command, ...] = ()
     test: tuple[Command, ...] = ()
     tests_first: bool = False
+    siblings: tuple[str, ...] = ()
     repositories: Mapping[str, Steps] = field(default_factory=dict)
     accepted: Mapping[str, Steps] = field(default_factory=dict)
     """The proposed commands that the user has accepted, by repository."""
@@ -88,6 +92,16 @@ class Profile:
     @property
     def wrapped(self) -> bool:
         return bool(self.wrapper or self.bubblewrap)
+
+    @property
+    def hides_siblings(self) -> bool:
+        """Whether its wrapper seems to mount the workspace, but no siblings."""
+        words = " ".join(self.wrapper)
+        return "{workspace}" in words and "{sibling}" not in words
+
+    def siblings_for(self, repository: str) -> tuple[str, ...]:
+        candidates = (steps.siblings for steps in self._list_steps(repository))
+        return next((siblings for siblings in candidates if siblings is not None), self.siblings)
 
     def setup_for(self, repository: str) -> tuple[Command, ...]:
         candidates = (steps.setup for steps in self._list_steps(repository))
@@ -288,9 +302,19 @@ def _repositories(entry: Entry) -> dict[str, Steps]:
             )
         row = steps.named("{test: [npm, test]}")
         found[name.casefold()] = Steps(
-            **{_known(key, one, ("setup", "test")): _commands(one) for key, one in row}
+            **{key: _KEYS[_known(key, value, _STEP_KEYS)](value) for key, value in row}
         )
     return found
+
+
+def _read_siblings(entry: Entry) -> tuple[str, ...]:
+    rows = list(entry.rows("[acme/api]"))
+    if len(rows) > MOST_NAMED_SIBLINGS:
+        raise entry.mistake(f"name at most {MOST_NAMED_SIBLINGS} repositories")
+    for row in rows:
+        if not re.fullmatch(r"[\w-]{1,50}/[\w.-]{1,100}", row.text()):
+            raise row.mistake("name a repository with its owner, such as acme/api")
+    return tuple(row.text() for row in rows)
 
 
 def _limits(entry: Entry) -> dict[str, float]:
@@ -367,6 +391,7 @@ _KEYS: dict[str, Callable[[Entry], Any]] = {
     "setup": _commands,
     "test": _commands,
     "tests_first": Entry.flag,
+    "siblings": _read_siblings,
     "repositories": _repositories,
     "skills": lambda entry: profile_in("", {"skills": entry}).skills,
     "limits": _limits,

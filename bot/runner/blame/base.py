@@ -9,6 +9,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.blame.likeness import Failure, describe_failure
 from bot.runner.git.base_copy import Base, check_out_base
 from bot.runner.parts import Parts
+from bot.runner.siblings import Siblings
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,16 +20,18 @@ class BaseFailure:
 
 async def try_base(parts: Parts, base: Base, log: Path, *, with_tests: bool) -> BaseFailure | None:
     """Return how ``base`` fails; ``None`` if it passes. Raises Outage, OSError and CannotStart."""
-    async with check_out_base(parts.workspaces, base) as path:
+    copies = await Siblings(parts, base.repository, for_base=True).fetch(base.issues)
+    async with check_out_base(parts.workspaces, base, copies) as room:
         job = launch.Job(
             parts.profile,
             base.repository,
-            workspace=path,
+            workspace=room.tree,
             clone=parts.workspaces.get_clone(base.remote).path / "objects",
             folder=parts.folder.base(base.repository).scratch,
             log=log,
             environment=parts.environment,
             tokens=(parts.pulls.token(),),
+            siblings=room.list_copies(),
         )
         add_to_log(log, f"=== {base.branch} at {base.commit[:12]}, without the agent's changes")
         ended = await supervise.run_setup(job)

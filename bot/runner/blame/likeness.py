@@ -30,7 +30,7 @@ class Failure:
 
 def describe_failure(ended: supervise.Ending, job: launch.Job) -> Failure:
     output = ended.output
-    for folder in (job.workspace, job.folder):
+    for folder in (job.workspace, *job.siblings, job.folder):
         output = output.replace(str(folder), "").replace(folder.as_posix(), "")
     lines = (" ".join(line.split()) for line in _VARYING.sub("0", output).splitlines())
     return Failure(ended.detail, tuple(filter(None, lines)))

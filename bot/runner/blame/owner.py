@@ -66,7 +66,7 @@ class Blame:
     async def judge_set_up(self, workspace: Workspace, ended: supervise.Ending) -> Result | None:
         if self._job.despite_base:
             return None
-        if workspace.commit == workspace.base_commit:  # It ran on the base.
+        if workspace.commit == workspace.base_commit and not self._job.joint:  # It ran on the base.
             detail = f"{ended.detail} on {workspace.base}, so this does not count"
             return Result(Ending.SETUP_FAILED, detail, base=self._find_base(workspace))
         return await self._compare_with_base(workspace, ended, with_tests=False)
@@ -96,4 +96,10 @@ class Blame:
         return Result(Ending(found.stage), detail, base=base)
 
     def _find_base(self, workspace: Workspace) -> Base:
-        return Base(self._job.repository, workspace.remote, workspace.base, workspace.base_commit)
+        return Base(
+            self._job.repository,
+            workspace.remote,
+            workspace.base,
+            workspace.base_commit,
+            workspace.issues,
+        )

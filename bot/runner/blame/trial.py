@@ -37,7 +37,7 @@ def prepare_trial(job: launch.Job) -> launch.Job:
     folder = job.folder / "trial"
     longest = MINUTES + job.profile.silence / 60
     minutes = longest if job.minutes is None else min(job.minutes, longest)
-    return replace(job, folder=folder, workspace=folder / "work", minutes=minutes)
+    return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=())
 
 
 async def run_trial(job: launch.Job, git: Git, progress: supervise.Progress) -> Failure | None:

@@ -113,6 +113,26 @@ class Clone:
             raise GitFailed(f"its repository has no branch {base}")
         return refs
 
+    async def fetch_tip(self, remote: Remote, branch: str) -> str:
+        """Return the newest commit of ``branch``, or else of the default branch; empty if there is neither.
+
+        It fetches only if the clone is behind.
+        """
+        self.make_folder()
+        if not self.path.exists():
+            async with self._git.locked(self.folder / "git.lock") as git:
+                await self._create(git)
+        wanted = {f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name}
+        listed = await self._online(self._git, remote)("ls-remote", "--", remote.clone_url, *wanted)
+        tips = {ref: commit for commit, ref in map(str.split, listed.splitlines())}
+        for ref, name in wanted.items():
+            if ref in tips:
+                refs = await self.read_refs()
+                if refs.get(ORIGIN + name) != tips[ref]:
+                    refs = await self.fetch(remote, name, name)
+                return refs[ORIGIN + name]
+        return ""
+
     async def _create(self, git: Git) -> None:
         if not self.path.exists():
             new = self.path.with_suffix(".new")
@@ -149,12 +169,12 @@ class Clone:
         remove_file(self.path / f"refs/heads/{branch}.lock")
         await self._take(git, tree, f"+refs/heads/{branch}:refs/heads/{branch}")
 
-    async def take_the_rest(self, git: Git, tree: Path, branch: str) -> None:
+    async def take_the_rest(self, git: Git, tree: Path, record: Record) -> None:
         """Fetch the other branches and the stash of a working tree that is about to go."""
-        kept = f"refs/kept/{tree.name}"
+        kept = f"refs/kept/{record.ref.number}"
         self._unlock(f"{kept}/**/*.lock")
         specs = (f"+refs/heads/*:{kept}/heads/*", f"+refs/stash*:{kept}/stash*")
-        await self._take(git, tree, *specs, f"^refs/heads/{branch}")
+        await self._take(git, tree, *specs, f"^refs/heads/{record.branch}")
 
     async def _take(self, git: Git, tree: Path, *specs: str) -> None:
         local = self._here(git).with_settings({"protocol.file.allow": "always"})
@@ -189,6 +209,8 @@ class Clone:
         """Whether GitHub got the commit that ``record`` has sent, even if the branch's ``tip`` no longer has it."""
         if tip and await self.is_ancestor(record.sent, tip):
             return True
+        if record.joint_branch:  # Another issue's push may have won, or the round has ended.
+            return False
         git = self._online(self._git, record.remote).with_settings({"protocol.version": "2"})
         question = ("--negotiate-only", f"--negotiation-tip={record.sent}")
         try:
@@ -217,9 +239,9 @@ class Clone:
         await self._online(self._git, remote)("push", "--dry-run", "--", remote.clone_url, no_refs)
 
     async def push(self, git: Git, record: Record, commit: str) -> None:
-        """Push ``commit``, whose first parent is the tip that ``record`` knows. Raises PushRejected."""
-        ref = f"refs/heads/{record.branch}"
-        # This forces nothing, since the commit is a child of the expected tip. It refuses more than a plain push,
+        """Push ``commit``, which descends from the tip that ``record`` knows. Raises PushRejected."""
+        ref = f"refs/heads/{record.joint_branch or record.branch}"
+        # This forces nothing, since the commit descends from the expected tip. It refuses more than a plain push,
         # which would restore a branch that a person has just deleted or set back.
         unchanged = f"--force-with-lease={ref}:{record.pushed}"
         target = (record.remote.clone_url, f"{commit}:{ref}")

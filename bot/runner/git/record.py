@@ -51,6 +51,10 @@ class Record:
     set_up: bool = False
     installed: tuple[str, ...] = ()
     """The ignored files and folders that the set-up command made."""
+    siblings: tuple[str, ...] = ()
+    """The commits of the copies beside the workspace."""
+    joint_branch: str = ""
+    """The plan's branch on GitHub, if the work joins one. ``branch`` is then only on this machine."""
 
     @property
     def parents(self) -> tuple[str, ...]:

@@ -7,7 +7,7 @@ agent has left, so nothing is lost.
 
 import asyncio
 import secrets
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -25,9 +25,11 @@ from bot.runner.git.branches import (
 from bot.runner.git.check import Findings, Problem, Rules, check_changes, describe_findings
 from bot.runner.git.clone import ORIGIN, Clone, PushRejected
 from bot.runner.git.diff import read_diff
+from bot.runner.git.joint import list_joined, mark_message
 from bot.runner.git.litter import find_source_files
 from bot.runner.git.program import Git, GitFailed, shown
 from bot.runner.git.record import Record, read_record, write_record
+from bot.runner.git.room import Copy, Room
 from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import Tree
 from bot.runner.pulls import Pulls, Remote
@@ -52,6 +54,10 @@ class NeedsPerson(UserMistake):
 
 class ForeignCommits(NeedsPerson):
     """What came to GitHub meanwhile conflicts with the work. A later attempt gets the conflicts."""
+
+
+class JointConflict(UserMistake):
+    """What came to the plan's branch meanwhile conflicts with the work. The issue's agent gets the conflicts."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,15 +89,27 @@ class Workspaces:
         self._clones: dict[int, Clone] = {}
 
     async def of(
-        self, ref: IssueRef, title: str, branch: str | None = None, rules: Rules | None = None
+        self,
+        ref: IssueRef,
+        title: str,
+        branch: str | None = None,
+        rules: Rules | None = None,
+        joint: str = "",
     ) -> "Workspace":
-        """Nothing is written yet. ``branch`` is that of the issue's pull request, if it has one. Raises Outage."""
+        """Nothing is written yet. ``branch`` is that of the issue's pull request, if it has one. Raises Outage.
+
+        ``joint``: the first name of the plan's branch, if the work joins one.
+        """
         remote = await self.pulls.remote(ref.repo)
-        record = Record(ref, remote, branch_for(ref.number, title) if branch is None else branch)
+        own_branch = branch_for(ref.number, title)
+        wanted = (joint or own_branch) if branch is None else branch
         check_branch_name(remote.default_branch, ref)
-        check_branch_name(record.branch, ref)
-        if record.branch == remote.default_branch:
+        check_branch_name(wanted, ref)
+        if wanted == remote.default_branch:
             raise Outage(f"the branch of {ref} is the default branch, which is never pushed")
+        record = Record(ref, remote, wanted)
+        if joint:
+            record = Record(ref, remote, own_branch, joint_branch=wanted)
         return Workspace(self, record, rules or Rules(), is_repair=branch is not None)
 
     def kept(self) -> list["Workspace"]:
@@ -115,24 +133,50 @@ class Workspace:
         self._record = record
         self._rules = rules
         self._is_repair = is_repair
-        self._wanted_branch = record.branch
+        self._wanted_branch = record.joint_branch or record.branch
+        self._joint_branch = record.joint_branch
         self._clone = owner.get_clone(record.remote)
         self._author = Author(owner.git, self._clone.path, record.remote.clone_url)
         self._before_set_up = set[str]()
         self.ref = record.ref
         self.base = record.remote.default_branch
-        self.path = self._clone.folder / str(self.ref.number)
+        self._room = Room(self._clone, self.ref.number)
+        self._stem = self._clone.folder / str(self.ref.number)
+        """Names the files about the workspace. Earlier versions had the workspace itself here."""
+        self.joined: dict[int, str] = {}
+        """The issues on the plan's branch, each with its newest commit."""
         self.shared = self._clone.path / "objects"
         """The objects that ``path`` borrows."""
         self.set_aside = ""
         """Where the unpublished work of a removed workspace or an ended pull request is, if there was any."""
-        self._file = self.path.with_suffix(".json")
+        self._file = self._stem.with_suffix(".json")
         self._load()
 
     @property
+    def path(self) -> Path:
+        """A workspace of an earlier version stays where it is until it gets siblings."""
+        return self._stem if self._stem.exists() else self._room.tree
+
+    @property
+    def siblings(self) -> tuple[Path, ...]:
+        return self._room.list_copies()
+
+    @property
+    def issues(self) -> tuple[int, ...]:
+        """The issues whose work is in the files."""
+        return tuple(sorted({self.ref.number, *self.joined}))
+
+    @property
     def branch(self) -> str:
-        """Final after :meth:`prepare`, which may find an earlier branch or need a new one."""
-        return self._wanted_branch if self._is_repair else self._record.branch
+        """The one on GitHub. :meth:`prepare` may find an earlier branch or need a new one."""
+        if self._is_repair:
+            return self._wanted_branch
+        return self._joint_branch or self._record.branch
+
+    @property
+    def published_commit(self) -> str:
+        """The commit on GitHub that has the issue's newest work."""
+        return self.joined.get(self.ref.number, self._record.pushed)
 
     @property
     def needs_setup(self) -> bool:
@@ -170,7 +214,7 @@ class Workspace:
     async def _step(self, what: str) -> AsyncIterator[Git]:
         try:
             self._clone.make_folder()
-            async with self._owner.git.locked(self.path.with_suffix(".lock")) as git:
+            async with self._owner.git.locked(self._stem.with_suffix(".lock")) as git:
                 self._load()
                 yield git
         except (GitFailed, OSError) as error:
@@ -178,6 +222,7 @@ class Workspace:
             raise Outage(f"cannot {what} {self.ref}: {shown(str(error))}{kept}") from None
 
     async def _open_tree(self, git: Git) -> Tree:
+        self.path.parent.mkdir(exist_ok=True)
         tree = Tree(self.path, self._record.branch, git, self._rules)
         settings = await self._author.read_workspace_settings()
         tree.secure(self._clone.path, self._record.remote.clone_url, settings)
@@ -230,7 +275,9 @@ class Workspace:
             return tuple(self._record.conflicts)
 
     async def _choose_branch(self) -> tuple[str, Refs]:
-        """Choose the branch and set its base. Also returns GitHub's refs."""
+        """Choose the workspace's branch and set its base. Also returns GitHub's refs."""
+        if self._joint_branch:
+            return self._record.branch, await self._look_at_github()
         if self._is_repair:
             return self.branch, await self._look_at_github()
         remote = self._record.remote
@@ -245,8 +292,18 @@ class Workspace:
         return branch, refs
 
     async def _look_at_github(self) -> Refs:
-        """Set the base that the pull request has now, and fetch both branches. Raises PullClosed."""
-        base = await find_base(self._owner.pulls, self.ref, self._record.remote, self.branch)
+        """Set the base that the pull request has now, and fetch both branches. Raises PullClosed.
+
+        Work that has not joined a plan's branch goes on to the next round once that pull request has ended.
+        """
+        pulls, remote = self._owner.pulls, self._record.remote
+        base: str | None
+        if self._joint_branch and not self._is_repair:
+            self._joint_branch, base = await choose_branch(
+                pulls, self.ref, remote, (), self._wanted_branch
+            )
+        else:
+            base = await find_base(pulls, self.ref, remote, self.branch)
         if base is None:
             raise PullClosed("its pull request was closed meanwhile")
         self.base = base
@@ -256,7 +313,7 @@ class Workspace:
         """Begin with the work that this machine still has, else with GitHub's branch, else with the base."""
         record = self._record
         record.branch = branch
-        record.pushed = refs.get(ORIGIN + branch, "")
+        record.pushed = refs.get(ORIGIN + self.branch, "")
         kept = refs.get(f"refs/heads/{branch}") if not record.pushed else None
         record.commit = kept or record.pushed or refs[ORIGIN + self.base]
         if not kept and not self.path.exists():
@@ -265,6 +322,7 @@ class Workspace:
 
     async def _catch_up(self, git: Git, tree: Tree, refs: Refs) -> None:
         """Carry the work over, if the branch or the base on GitHub is not what it builds on."""
+        self._record.joint_branch = self._joint_branch
         record = replace(self._record)
         tip = refs.get(ORIGIN + self.branch, "")
         base = refs[ORIGIN + self.base]
@@ -279,6 +337,43 @@ class Workspace:
             record.sent = ""
             await self._keep(git, await carrying.carry_over(tree, record, tip, base, self.base))
         tree.show(refs, self.base, self.branch)
+        self.joined = await list_joined(self._clone.git, self._record)
+
+    async def place_siblings(self, copies: Sequence[Copy]) -> None:
+        """Put exactly these copies beside the workspace. The set-up is due again if they have changed."""
+        async with self._step("place the siblings of") as git:
+            commits = tuple(copy.commit for copy in copies)
+            if commits != self._record.siblings:
+                self._record.siblings = commits
+                self._record.set_up = False
+                self._save(busy=self._record.busy)
+            await self._room.furnish(git, copies)
+            if copies and self.path != self._room.tree:
+                await self._move_into_room(git)
+
+    async def _move_into_room(self, git: Git) -> None:
+        """Move the workspace of an earlier version. What its set-up installed goes: it may name the old path."""
+        tree = await self._open_tree(git)
+        for path in self._record.installed:
+            await tree.git("--literal-pathspecs", "clean", "-fdqX", "--", path)
+        await asyncio.to_thread(remove_tree, self._room.tree)
+        replace_file(self.path, self._room.tree)
+
+    @asynccontextmanager
+    async def joining(self, first_name: str) -> AsyncIterator[None]:
+        """Wait until no other work on this machine joins the plan's branch, in any of its rounds."""
+        lock = self._clone.folder / f"{first_name.rpartition('/')[2]}.lock"
+        async with self._owner.git.locked(lock):
+            yield
+
+    async def follow_branch(self) -> bool:
+        """Carry the collected work over to the newest tip. Returns whether it moved. Raises as :meth:`publish`."""
+        async with self._step("fetch the branch of") as git:
+            refs = await self._look_at_github()
+            if await self._builds_on(refs):
+                return False
+            await self._move_to(git, refs)
+            return True
 
     async def begin_set_up(self) -> None:
         """What is written from now on is no part of the work."""
@@ -368,26 +463,36 @@ class Workspace:
         """Push the tree of ``changes`` as one new commit.
 
         Returns False if people changed the branch or its base meanwhile. The work was then carried over, and must be
-        collected and tested again. Raises Refused, PullClosed, NeedsPerson and SigningFailed too.
+        collected and tested again. Raises Refused, PullClosed, JointConflict, NeedsPerson and SigningFailed too.
         """
         self.refuse_findings(changes)
         async with self._step("push the branch of") as git:
             refs = await self._look_at_github()
             if changes.commit == self.commit and await self._builds_on(refs):
-                is_published = not changes.edited and not self.merges_base
+                is_merge_wanted = self.merges_base and (self._is_repair or not self._joint_branch)
+                is_published = not changes.edited and not is_merge_wanted
                 if is_published or await self._push(git, changes, message):
                     return True
                 refs = await self._look_at_github()
-            await self._catch_up(git, await self._settle(git), refs)
-            if self._record.conflicts:
-                files = shown(", ".join(self._record.conflicts))
-                raise ForeignCommits(
-                    f"new commits on {self.branch} conflict in {files}. The work is kept in {self.path}"
-                )
+            await self._move_to(git, refs)
             return False
+
+    async def _move_to(self, git: Git, refs: Refs) -> None:
+        """Carry finished work over. Raises JointConflict or ForeignCommits if that leaves conflicts."""
+        await self._catch_up(git, await self._settle(git), refs)
+        self._save(busy=False)
+        if not self._record.conflicts:
+            return
+        files = shown(", ".join(self._record.conflicts))
+        problem = f"new commits on {self.branch} conflict in {files}"
+        if self._joint_branch:
+            raise JointConflict(f"{problem}, which its agent will resolve")
+        raise ForeignCommits(f"{problem}. The work is kept in {self.path}")
 
     async def _builds_on(self, refs: Refs) -> bool:
         """Whether GitHub's branch is where the work began, and its base has at most grown."""
+        if self._joint_branch != self._record.joint_branch:
+            return False
         if refs.get(ORIGIN + self.branch, "") != self._record.pushed:
             return False
         return await self._clone.is_ancestor(self._record.base, refs[ORIGIN + self.base])
@@ -396,9 +501,7 @@ class Workspace:
         record = self._record
         if self.branch == record.remote.default_branch:
             raise GitFailed("it is the default branch")
-        commit = await self._author.commit(
-            changes.tree, record.parents, self._rules.secrets.mask(message)
-        )
+        commit = await self._build_commit(changes, self._rules.secrets.mask(message))
         record.sent = commit
         self._save(busy=record.busy)
         self._hold_workflows(changes, commit)
@@ -414,13 +517,29 @@ class Workspace:
                     f"GitHub refused the push: {rejection.describe(self._rules.secrets)}"
                 ) from None
             raise
+        if self._joint_branch and not await find_base(
+            self._owner.pulls, self.ref, record.remote, self.branch
+        ):
+            return False  # Its pull request has just ended, perhaps without this commit.
         self._record = replace(
             record, commit=commit, pushed=commit, start=commit, sent="", had_conflicts=False
         )
         self._save(busy=True)
         (await self._open_tree(git)).point_at(commit)
         self._save(busy=record.busy)
+        self.joined = await list_joined(self._clone.git, self._record)
         return True
+
+    async def _build_commit(self, changes: Changes, message: str) -> str:
+        """On a plan's branch, a clean merge of the base is a commit apart, so that the issue's has only its work."""
+        record = self._record
+        parents = record.parents
+        if self._joint_branch:
+            message = mark_message(message, self.ref.number)
+            if self.merges_base and changes.edited and not record.had_conflicts:
+                subject = f"Merge branch '{self.base}'"
+                parents = (await self._author.commit(f"{record.start}^{{tree}}", parents, subject),)
+        return await self._author.commit(changes.tree, parents, message)
 
     def _hold_workflows(self, changes: Changes, commit: str) -> None:
         """Raise NeedsPerson if the work changes a workflow, which would run with the repository's secrets."""
@@ -441,17 +560,18 @@ class Workspace:
                 await self._remove(git)
 
     async def _remove(self, git: Git) -> None:
-        trash = self.path.with_suffix(".old")
+        trash = self._stem.with_suffix(".old")
         await asyncio.to_thread(remove_tree, trash)
         if self.path.exists():
             tree = await self._settle(git)
             if tree.has_other_work():
-                await self._clone.take_the_rest(git, self.path, self._record.branch)
+                await self._clone.take_the_rest(git, self.path, self._record)
             if tree.left_out:  # No commit has these files.
-                self.set_aside = str(self.path.with_suffix(f".kept-{secrets.token_hex(4)}"))
+                self.set_aside = str(self._stem.with_suffix(f".kept-{secrets.token_hex(4)}"))
             # Half a tree would look like work.
             replace_file(self.path, Path(self.set_aside) if tree.left_out else trash)
             await asyncio.to_thread(remove_tree, trash)
+        await asyncio.to_thread(self._room.remove)
         if ref := await self._clone.put_away(self._record):
             self.set_aside = self.set_aside or f"{ref} of {self._clone.path}"
         remove_file(self._file)

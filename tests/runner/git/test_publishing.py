@@ -152,7 +152,7 @@ async def test_workspace_of_an_earlier_version_publishes_only_its_unpushed_chang
     origin.push("main", {"theirs.txt": "theirs"})
     git(work.path, "pull", "--no-rebase", "--no-edit", str(origin.bare), "main")
     write(work.path, {".env": None, "b.txt": "b"})
-    file = work.path.with_suffix(".json")
+    file = work.path.parents[1] / "1.json"
     record = json.loads(file.read_bytes())
     released = ("ref", "remote", "branch", "commit", "pushed", "busy", "set_up")
     file.write_text(json.dumps({key: record[key] for key in released}), "utf-8")

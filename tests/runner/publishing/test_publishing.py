@@ -21,7 +21,7 @@ from bot.lab.runs.push_rules import PushRules
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import NOT_STARTED, Ending
 from bot.runner.agents.profiles import Profile
-from bot.runner.attempt import PUSHES
+from bot.runner.judge import PUSHES
 from tests.runner.publishing.agent import BROKEN, Agent, read_files
 from tests.runner.publishing.people import People
 from tests.runner.publishing.properties import check_push, check_secrets

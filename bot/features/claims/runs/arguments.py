@@ -10,12 +10,15 @@ from bot.text.fingerprints import MOST, Fingerprint
 
 MOST_SLOTS = 50
 MOST_GIVEN_BACK = 100
+MOST_NAMED_SIBLINGS = 50
 CONTEXT_SIZE = 40_000
 """Characters of context in a prompt."""
 OUTPUT_SIZE = 6_000
 """Characters from the end of an issue's output that the dashboard shows."""
 SUMMARY_SIZE = 8_000
 """Characters of an agent's summary that the bot keeps for the review."""
+MOST_TESTS, TEST_SIZE = 20, 500
+"""The test commands that it keeps, and the characters of each."""
 
 NEEDS = {
     "attempts": "its attempts are used up",
@@ -273,7 +276,9 @@ class Delivered(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     branch: Annotated[str, Meta(max_length=255)]
     commit: Annotated[str, Meta(pattern=r"\A[0-9a-f]{40,64}\Z")]
     summary: Annotated[str, Meta(max_length=SUMMARY_SIZE)] = ""
-    tests: Annotated[tuple[Annotated[str, Meta(max_length=500)], ...], Meta(max_length=20)] = ()
+    tests: Annotated[
+        tuple[Annotated[str, Meta(max_length=TEST_SIZE)], ...], Meta(max_length=MOST_TESTS)
+    ] = ()
 
 
 class End(Arguments, frozen=True, omit_defaults=True):
@@ -294,6 +299,32 @@ class End(Arguments, frozen=True, omit_defaults=True):
     give_back: Annotated[tuple[int, ...], Meta(max_length=MOST_GIVEN_BACK)] = ()
     """With the ending ``agent-failed``: the tokens of earlier attempts that failed in the same way."""
     delivered: Delivered | None = None
+
+
+class ListSiblings(Arguments, frozen=True):
+    """``issues``: the numbers of those whose work is tested; none for all that have run. ``named``: the profile's."""
+
+    profile: Name
+    repository: Annotated[str, Meta(max_length=200)]
+    issues: Annotated[tuple[Annotated[int, Meta(ge=0, le=2**31)], ...], Meta(max_length=2_000)] = ()
+    named: Annotated[
+        tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=MOST_NAMED_SIBLINGS)
+    ] = ()
+
+
+class Sibling(Struct, frozen=True):
+    """``id``: GitHub's for the repository. ``branch``: the plan's, or empty for the default branch."""
+
+    repository: str
+    id: int
+    branch: str = ""
+
+
+class Siblings(Struct, frozen=True):
+    """``withheld``: the repositories that are unknown, or whose code the work's readers may not see."""
+
+    allowed: tuple[Sibling, ...] = ()
+    withheld: tuple[str, ...] = ()
 
 
 class BaseReport(Arguments, frozen=True):

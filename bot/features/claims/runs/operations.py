@@ -52,6 +52,14 @@ END = Operation("runs.end", types.End, types.EndResult, lambda bot: _runs(bot).e
 BASE = Operation(
     "runs.base", types.BaseReport, bool, lambda bot: _runs(bot).note_base, AGAIN, RUNNER
 )
+SIBLINGS = Operation(
+    "runs.siblings",
+    types.ListSiblings,
+    types.Siblings,
+    lambda bot: _runs(bot).siblings,
+    READS,
+    RUNNER,
+)
 LIST = Operation(
     "runs.list", types.List, types.Listing, lambda bot: _runs(bot).listing, READS, RUNNER
 )

@@ -21,6 +21,7 @@ from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service import listing, requesting
 from bot.features.claims.runs.service.pulls import branch_of
 from bot.features.claims.runs.service.reports import Report, Reports
+from bot.features.claims.runs.service.siblings import list_siblings
 from bot.features.claims.runs.service.starting import Starter, question_for
 from bot.features.claims.runs.service.units import cost_of, left, settings_of
 from bot.features.claims.tools.arguments import Context
@@ -131,6 +132,9 @@ class RunService:
 
     async def listing(self, caller: Caller, asked: types.List) -> types.Listing:
         return listing.listing(caller, asked, self._starter.declared)
+
+    async def siblings(self, caller: Caller, asked: types.ListSiblings) -> types.Siblings:
+        return await list_siblings(await _agent(caller, asked.profile), asked)
 
     async def beat(self, caller: Caller, asked: types.Beat) -> types.BeatResult:
         caller, token = await _agent(caller, asked.profile), Index(asked.token)

@@ -1,0 +1,108 @@
+"""The copies of other repositories beside a workspace."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.errors import Misconfigured
+from bot.features.claims.runs.operations import SIBLINGS
+from bot.lab.runs.lab import USER, shop
+from bot.lab.sandbox import acts
+from bot.runner import siblings
+from bot.runner.agents.launch import Job
+from bot.runner.agents.profiles import Profile, Shared, load_profile
+from bot.runner.git.room import Copy
+from bot.vocabulary import RepoName, Visibility
+from tests.runner.git.origin import Origin, git, publish, write
+from tests.runner.machine import SHARING, open_machine
+
+
+async def test_private_sibling_leaves_the_workspace_of_a_repository_that_became_public(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy=SHARING)) as machine:
+        lab, seen = machine.lab, tmp_path / "seen"
+        lab.open("web", "Show it")
+        machine.configure(siblings=("shop/api", "shop/missing"))
+        await lab.stage.rest()
+        agent = f"ls .. > {seen}; cat >> {seen}"
+        attempt = await machine.claim_issue(agent, siblings=("shop/api",))
+        await attempt.claim.end(await attempt.run())
+        assert seen.read_text().startswith("api\necos-work\n")
+        assert "`../api`" in seen.read_text()
+
+        lab.act(acts.SetVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
+        await machine.run_once(agent, attempts=2)
+        assert seen.read_text().startswith("ecos-work\n")
+        assert "api" not in seen.read_text().replace(str(tmp_path), "")
+        private, missing = [event.detail for event in machine.events if "no copy" in event.detail]
+        assert private.replace("shop/api", "shop/missing") == missing
+        assert "share_code" in private
+
+
+async def test_older_bot_gives_no_siblings(machine, monkeypatch):
+    machine.configure(siblings=("shop/web",))
+    monkeypatch.setattr(siblings, "SIBLINGS", replace(SIBLINGS, name="runs.unknown"))
+    assert await siblings.Siblings(machine.parts, "shop/api").fetch([1]) == []
+
+
+async def copy_own_repository(origin):
+    remote = await origin.remote(None)
+    clone = origin.runner().get_clone(remote)
+    return Copy("api", clone, await clone.fetch_tip(remote, "ecos/plan-deleted"))
+
+
+async def test_copy_is_put_back_and_has_only_files(tmp_path):
+    origin = Origin(tmp_path)
+    work, copy = await origin.prepared(), await copy_own_repository(origin)
+    await work.place_siblings([copy])
+    folder = work.path.parent / "api"
+    untouched = (folder / ".github/workflows/ci.yml").stat().st_mtime_ns
+    write(folder, {"a.txt": "two\n", "new/b.txt": "", ".git/config": "", "../other/c.txt": ""})
+    await work.place_siblings([copy])
+    assert sorted(path.name for path in folder.iterdir()) == [".github", "a.txt"]
+    assert (folder / "a.txt").read_text() == "one\n"
+    assert (folder / ".github/workflows/ci.yml").stat().st_mtime_ns == untouched
+    assert not (folder.parent / "other").exists()
+    await work.remove()
+    assert not folder.parent.exists()
+
+
+@pytest.mark.parametrize("has_siblings", [False, True])
+async def test_workspace_in_the_place_of_an_earlier_version_keeps_its_work(tmp_path, has_siblings):
+    origin = Origin(tmp_path)
+    first = await origin.prepared()
+    await first.begin_set_up()
+    write(first.path, {"installed/path": str(first.path)})
+    await first.set_up_done()
+    write(first.path, {"unpublished.txt": "work\n"})
+    room, earlier = first.path.parent, tmp_path / "runner/7/1"
+    first.path.rename(earlier)
+    room.rmdir()
+
+    work = await origin.prepared()
+    await work.place_siblings([await copy_own_repository(origin)] if has_siblings else [])
+    assert (work.path / "../api/a.txt").exists() == has_siblings
+    assert work.needs_setup == has_siblings
+    assert earlier.exists() == (work.path / "installed").exists() != has_siblings
+    await publish(work)
+    assert git(origin.bare, "show", f"{work.branch}:unpublished.txt") == "work"
+
+
+def test_wrappers_mount_each_sibling(tmp_path):
+    api, lib = tmp_path / "api", tmp_path / "lib"
+    profile = Profile("mine", ("agent",), wrapper=("box", "-v", "{sibling}:{sibling}"))
+    job = Job(profile, "", tmp_path, tmp_path, tmp_path, tmp_path, {}, siblings=(api, lib))
+    assert job.command() == ("box", "-v", f"{api}:{api}", "-v", f"{lib}:{lib}", "agent")
+    assert replace(job, siblings=()).command() == ("box", "agent")
+    boxed = replace(job, profile=Profile("mine", ("agent",), bubblewrap=Shared()))
+    assert f"--bind {api} {api}" in " ".join(boxed.command())
+
+
+def test_profile_names_siblings_with_their_owner(tmp_path):
+    file, environment = tmp_path / "profiles.yml", {"HOME": str(tmp_path)}
+    file.write_text("claude: {siblings: [a/lib], repositories: {a/web: {siblings: [a/api]}}}")
+    profile = load_profile("claude", file, environment)
+    assert profile.siblings_for("a/web") == ("a/api",)
+    assert profile.siblings_for("a/cli") == ("a/lib",)
+    file.write_text("claude: {siblings: [../api]}")
+    with pytest.raises(Misconfigured, match="with its owner"):
+        load_profile("claude", file, environment)
