@@ -106,7 +106,7 @@ class Runner:
             began = time.monotonic()
             if not wait:
                 self._looking.add(slot)
-            answer = await self._parts.bot.insist(NEXT, replace(self._asked, slot=slot, wait=wait))
+            answer = await self._ask_for_work(slot, wait)
             self._looking.discard(slot)
             self._resize(answer.slots)
             if answer.job:
@@ -122,6 +122,16 @@ class Runner:
                 await asyncio.sleep(min(wait, 0.25) - (time.monotonic() - began))
                 wait = 1 if self._once else WAIT_SECONDS
         del self.attempts[slot]
+
+    async def _ask_for_work(self, slot: int, wait: int) -> runs.NextResult:
+        """Say that this runner can join a plan's branch, once the bot has shown that it takes that field."""
+        asked = replace(self._asked, slot=slot, wait=wait)
+        answer = await self._parts.bot.insist(NEXT, asked)
+        if answer.takes_can_join and not asked.can_join:
+            self._asked = replace(self._asked, can_join=True)
+            if answer.job is None:
+                return await self._ask_for_work(slot, wait)
+        return answer
 
     async def _try_bases(self, answer: runs.NextResult) -> bool:
         """Use the free slot for the bases of waiting repositories. Returns whether one is fixed."""

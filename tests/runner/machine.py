@@ -39,13 +39,13 @@ class Machine:
     events: list = field(default_factory=list)
     """What the last ``run_once`` reported."""
 
-    async def claim_issue(self, agent: str, test: str = "true", slot=1, **keys) -> Attempt:
+    async def claim_issue(self, agent: str, test: str = "true", slot=1) -> Attempt:
         """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
-        request = runs.Next(PROFILE, "laptop", slot, limits=runs.Limits(slots=slot, dollars=2))
+        request = runs.Next(PROFILE, "laptop", slot, limits=runs.Limits(slots=slot, dollars=2), can_join=True)
         job = (await self.parts.bot.call(NEXT, request)).job
         assert job
         command = ("sh", "-c", agent, "{dollars}")
-        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),), **keys)
+        profile = Profile(PROFILE, command, output="claude", test=(("sh", "-c", test),))
         return Attempt(replace(self.parts, profile=profile), slot, job, lambda _: None)
 
     def configure(self, **keys):

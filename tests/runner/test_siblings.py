@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+from msgspec import structs
 
 from bot.errors import Misconfigured
 from bot.features.claims.runs.operations import SIBLINGS
@@ -16,21 +17,21 @@ from bot.vocabulary import RepoName, Visibility
 from tests.runner.git.origin import Origin, git, publish, write
 from tests.runner.machine import SHARING, open_machine
 
+pytestmark = pytest.mark.anyio
+
 
 async def test_private_sibling_leaves_the_workspace_of_a_repository_that_became_public(tmp_path):
     async with open_machine(tmp_path, shop("api", "web", policy=SHARING)) as machine:
         lab, seen = machine.lab, tmp_path / "seen"
         lab.open("web", "Show it")
         machine.configure(siblings=("shop/api", "shop/missing"))
-        await lab.stage.rest()
-        agent = f"ls .. > {seen}; cat >> {seen}"
-        attempt = await machine.claim_issue(agent, siblings=("shop/api",))
-        await attempt.claim.end(await attempt.run())
+        agent = f"ls .. > {seen}; cat >> {seen}; echo $$ > work.txt"
+        await machine.run_once(agent, "test ! -e work.txt", daily_attempts=1)
         assert seen.read_text().startswith("api\necos-work\n")
         assert "`../api`" in seen.read_text()
 
-        lab.act(acts.SetVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
-        await machine.run_once(agent, attempts=2)
+        lab.act(acts.ChangeVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
+        await machine.run_once(agent)
         assert seen.read_text().startswith("ecos-work\n")
         assert "api" not in seen.read_text().replace(str(tmp_path), "")
         private, missing = [event.detail for event in machine.events if "no copy" in event.detail]
@@ -40,7 +41,8 @@ async def test_private_sibling_leaves_the_workspace_of_a_repository_that_became_
 
 async def test_older_bot_gives_no_siblings(machine, monkeypatch):
     machine.configure(siblings=("shop/web",))
-    monkeypatch.setattr(siblings, "SIBLINGS", replace(SIBLINGS, name="runs.unknown"))
+    unknown = structs.replace(SIBLINGS, name="runs.unknown")
+    monkeypatch.setattr(siblings, "SIBLINGS", unknown)
     assert await siblings.Siblings(machine.parts, "shop/api").fetch([1]) == []
 
 

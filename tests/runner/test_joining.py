@@ -1,0 +1,236 @@
+"""The results of a joint run join their plan's branch, with a bot and real git."""
+
+import asyncio
+from dataclasses import replace
+
+import pytest
+
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import TOGETHER
+from bot.lab.runs.lab import USER, shop
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.runner import judge
+from bot.runner.description import Report, add_section
+from bot.runner.folder import Folder
+from bot.runner.git.workspace import Workspaces
+from bot.state.feature_tables.deliveries import DELIVERIES
+from bot.text.links import read_links
+from bot.text.markdown.reader import read
+from bot.text.relations import grammar
+from bot.vocabulary import RepoName
+from tests.runner.machine import SHARING, open_machine
+
+pytestmark = pytest.mark.anyio
+
+OWN_FILE = 'echo "$ECOS_ITEM" >> "issue-${ECOS_ITEM##*#}.txt"'
+
+
+@pytest.fixture
+async def machine(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy=SHARING)) as opened:
+        opened.lab.person.merges = False
+        yield opened
+        assert opened.lab.faults() == []
+
+
+async def plan_together(machine, *issues):
+    entries = "".join(f"- [ ] {issue}\n" for issue in issues)
+    plan = machine.lab.open("api", "Sell things", f"## Sub-issues\n\n{entries}")
+    await machine.lab.stage.rest()
+    await machine.parts.bot.call(TOGETHER, runs.Together(plan))
+
+
+async def plan_two_issues(machine):
+    issues = machine.lab.open("api", "Add a table"), machine.lab.open("api", "Add an index")
+    await plan_together(machine, *issues)
+    return issues
+
+
+def get_pull(lab, issue):
+    [pull] = lab.pulls()[issue]
+    return pull
+
+
+def run_git(lab, issue, *arguments):
+    return lab.git.git.run(lab.issue(issue).at.repo, *arguments).decode()
+
+
+def list_subjects(lab, issue):
+    head = get_pull(lab, issue).branch.head
+    return run_git(lab, issue, "log", "--reverse", "--format=%s", head, "^main").splitlines()
+
+
+def read_file(lab, issue, path):
+    return run_git(lab, issue, "show", f"{get_pull(lab, issue).branch.head}:{path}")
+
+
+async def finish(machine, attempt):
+    result = await attempt.run()
+    await attempt.claim.end(result)
+    await machine.lab.stage.rest()
+    return result
+
+
+async def start_held(machine, agent, slot=1):
+    """Start an attempt whose agent does its work, and exits when the returned function is awaited."""
+    began, may_end = (machine.lab.folder / f"{name}-{slot}" for name in ("began", "may-end"))
+    script = f"{agent}; touch {began}; until test -e {may_end}; do sleep 0.05; done"
+    running = asyncio.create_task(finish(machine, await machine.claim_issue(script, slot=slot)))
+    await machine.lab.until(lambda: began.exists() or running.done())
+
+    async def release():
+        may_end.touch()
+        return await running
+
+    return release
+
+
+async def test_two_repositories_get_one_pull_request_each_and_test_with_the_sibling(machine):
+    lab = machine.lab
+    table = lab.open("api", "Add a table")
+    page = lab.open("web", "Show it", f"Depends-On: {table}")
+    link = lab.open("web", "Link to it", f"Depends-On: {page}")
+    await plan_together(machine, table, page, link)
+    agent = f"{OWN_FILE}; test ! -d ../api || echo exit 1 > ../api/issue-1.txt"
+    test = "! grep -q shop/web issue-1.txt || grep -q shop/api ../api/issue-1.txt"
+
+    assert await machine.run_once(agent, test) == [Ending.PULL_REQUEST] * 3
+
+    pull = get_pull(lab, page)
+    assert pull == get_pull(lab, link)
+    assert (pull.title, pull.branch.draft) == ("Sell things", True)
+    assert list_subjects(lab, page) == ["Show it", "Link to it"]
+    assert pull.body.count("Depends-On: shop/api#") == 1
+    assert read_file(lab, table, "issue-1.txt") == f"{table}\n"
+    [delivery] = DELIVERIES.of(lab.stage.run.bot.state)[lab.issue(link).at]
+    assert delivery.commit == pull.branch.head
+
+
+@pytest.mark.long
+async def test_conflict_goes_back_to_the_agent_and_uses_no_attempt(machine):
+    first, second = await plan_two_issues(machine)
+    agent = "echo $ECOS_ITEM > same.txt"
+    releases = [await start_held(machine, agent, slot) for slot in (1, 2)]
+    endings = [(await release()).ending for release in releases]
+    assert endings == [Ending.PULL_REQUEST, Ending.STOPPED]
+
+    resolve = "grep -q '## Conflicts' && sed -i '/^[<=>]/d' same.txt"
+    assert await machine.run_once(resolve, attempts=1) == [Ending.PULL_REQUEST]
+    assert sorted(read_file(machine.lab, first, "same.txt").split()) == [first, second]
+    assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
+
+
+@pytest.mark.long
+async def test_kill_between_push_and_description_leaves_one_commit_and_one_section(
+    machine, monkeypatch
+):
+    first, second = await plan_two_issues(machine)
+    await finish(machine, await machine.claim_issue(OWN_FILE))
+    attempt = await machine.claim_issue(OWN_FILE)
+
+    async def die(*_):
+        running.cancel()
+        await asyncio.Event().wait()
+
+    with monkeypatch.context() as patch:
+        patch.setattr(judge, "deliver", die)
+        running = asyncio.create_task(attempt.run())
+        await asyncio.wait([running])
+    assert len(machine.lab.pulls()) == 1
+
+    assert await machine.run_once("exit 1") == [Ending.PULL_REQUEST]
+    assert sorted(list_subjects(machine.lab, first)) == ["Add a table", "Add an index"]
+    assert get_pull(machine.lab, second).body.count("Closes #") == 2
+
+
+@pytest.mark.long
+async def test_two_machines_test_each_result_on_the_newest_tip(machine, tmp_path):
+    first, second = await plan_two_issues(machine)
+    folder, parts = Folder(tmp_path / "other"), machine.parts
+    workspaces = Workspaces(folder.work, parts.pulls, parts.environment)
+    other = replace(machine, parts=replace(parts, folder=folder, workspaces=workspaces))
+    tested = tmp_path / "tested"
+    # Neither pushes before both have tested on the same tip.
+    test = f"echo issue-* >> {tested}; until test $(wc -l < {tested}) -ge 2; do sleep 0.05; done"
+    with folder.named("other"):
+        attempts = [
+            await machine.claim_issue(OWN_FILE, test),
+            await other.claim_issue(OWN_FILE, test, slot=2),
+        ]
+        results = await asyncio.gather(*(finish(machine, attempt) for attempt in attempts))
+    assert [result.ending for result in results] == [Ending.PULL_REQUEST] * 2
+    assert tested.read_text().splitlines()[2:] == ["issue-1.txt issue-2.txt"]
+    assert get_pull(machine.lab, first) == get_pull(machine.lab, second)
+    assert len(list_subjects(machine.lab, first)) == 2
+
+
+@pytest.mark.long
+async def test_work_goes_to_the_next_round_if_the_pull_request_was_merged(machine):
+    lab, api = machine.lab, RepoName("shop", "api")
+    await plan_two_issues(machine)
+    merged = await finish(machine, await machine.claim_issue(OWN_FILE))
+    release = await start_held(machine, OWN_FILE)
+    lab.act(acts.MarkReady(USER, api, merged.pull_request))
+    lab.act(acts.MergePull(USER, api, merged.pull_request))
+    result = await release()
+    assert result.delivered.branch == f"{merged.delivered.branch}-2"
+    files = run_git(lab, "shop/api#1", "ls-tree", "--name-only", result.delivered.commit)
+    assert {"issue-1.txt", "issue-2.txt"} <= set(files.split())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("breaks", [False, True])
+async def test_changed_dependency_brings_an_agent_only_if_the_tests_fail(machine, breaks):
+    lab = machine.lab
+    table = lab.open("api", "Add a table")
+    page = lab.open("web", "Show it", f"Depends-On: {table}")
+    await plan_together(machine, table, page)
+    await machine.run_once(OWN_FILE)
+    lab.person.reviews[table] = "Add a column."
+    lab.person.look()
+    same_length = "test $(cat ../api/issue-* | wc -l) = $(cat issue-* | wc -l)"
+    test = f"test ! -d ../api || {same_length}" if breaks else "true"
+
+    assert await machine.run_once(OWN_FILE, test) == [Ending.PULL_REQUEST] * 2
+
+    assert list_subjects(lab, table) == ["Add a table", "Address the review: Add a table"]
+    repairs = ["Follow a changed dependency: Show it"] if breaks else []
+    assert list_subjects(lab, page) == ["Show it", *repairs]
+
+
+def make_job(number):
+    return runs.Job(
+        item=f"shop/web#{number}",
+        repository="shop/web",
+        number=number,
+        title="Fixes #999 <!--",
+        url="",
+        language="en",
+        attempt=1,
+        depends_on=(f"shop/api#{number}", "shop/web#998"),
+    )
+
+
+def count_links(description):
+    return len(read_links(read(description), grammar(), description=True).claims)
+
+
+@pytest.mark.long
+def test_description_of_forty_issues_fits_and_states_all_links():
+    report = Report(profile="mine", summary="- *Closes* [#997](x) `a`\n" * 400, tests=["pytest"])
+    description = "A person wrote this."
+    for number in range(1, 41):
+        description = add_section(description, make_job(number), report, "")
+    assert len(description) <= 65_536
+    assert description.startswith("A person wrote this.")
+    assert count_links(description) == 80
+
+
+@pytest.mark.parametrize("edited", ["A person wrote this.", "```\nAn open block"])
+def test_section_is_added_once_and_keeps_what_people_wrote(edited):
+    report = Report(profile="mine", summary="Closes #997")
+    description = add_section(edited, make_job(1), report, "")
+    assert edited in description
+    assert count_links(description) == 2
+    assert add_section(description, make_job(1), Report(profile="other"), "") == description
