@@ -147,7 +147,7 @@ class Pulls:
         return parsed(await self.github.send(call), _Described, str(pull)).body or ""
 
     async def write_description(self, pull: IssueRef, body: str) -> None:
-        path = f"{repository_path(pull.repo)}/pulls/{pull.number}"
+        path = f"{repository_path(pull.repo)}/issues/{pull.number}"
         what = f"the description of {pull}"
         answer = spoken(
             await self.github.send(Call(None, "PATCH", path, body={"body": body})), what

@@ -41,7 +41,9 @@ class Machine:
 
     async def claim_issue(self, agent: str, test: str = "true", slot=1) -> Attempt:
         """Claim the issue for two shell scripts. The agent's ``$0`` is its budget."""
-        request = runs.Next(PROFILE, "laptop", slot, limits=runs.Limits(slots=slot, dollars=2), can_join=True)
+        request = runs.Next(
+            PROFILE, "laptop", slot, limits=runs.Limits(slots=slot, dollars=2), can_join=True
+        )
         job = (await self.parts.bot.call(NEXT, request)).job
         assert job
         command = ("sh", "-c", agent, "{dollars}")
