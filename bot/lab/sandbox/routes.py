@@ -215,6 +215,7 @@ ROUTES = (
     ),
     Route("GET", _R + "/contents/{path}", contents.show, _FILES, takes="ref"),
     Route("GET", _R + "/commits", contents.list_commits, _FILES, takes="sha"),
+    Route("GET", _R + "/compare/{basehead}", contents.compare, _FILES),
     Route("GET", _R + "/git/trees/{ref}", contents.show_tree, _FILES, takes="recursive"),
     Route(
         "GET", _R + "/actions/runs", actions.list_runs, _ACTIONS,

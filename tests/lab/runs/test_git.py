@@ -154,3 +154,21 @@ async def test_a_push_against_a_rule_is_refused_and_leaves_no_object(
         repo = lab.stage.world.store.names[API.folded()]
         assert b"abKdef" not in lab.git.git.run(repo, "cat-file", "--batch-all-objects", "--batch")
         await checkout.git("push", "origin", "HEAD:other")
+
+
+async def test_a_comparison_has_the_commits_and_patches_that_git_has(tmp_path: Path) -> None:
+    async with run_lab(tmp_path) as lab:
+        checkout = await cloned(lab, tmp_path)
+        await checkout.propose("first", "Abcde")
+        lab.act(acts.WriteFile(REVIEWER, API, "other.txt", "of the base\n"))
+        await checkout.git("pull", "--no-rebase", "--no-edit", "origin", "main")
+        await checkout.git("push", "origin", "first")
+
+        comparison = (await checkout.api("/compare/main...first")).json()
+        commits = await checkout.git("rev-list", "--reverse", "--parents", "origin/main..first")
+        assert [
+            [commit["sha"], *(parent["sha"] for parent in commit["parents"])]
+            for commit in comparison["commits"]
+        ] == [line.split() for line in commits.splitlines()]
+        (file,) = comparison["files"]
+        assert (await checkout.git("diff", "origin/main...first")).endswith(f"\n{file['patch']}\n")

@@ -33,7 +33,7 @@ RIGHT = {"title": "T", "body": "B", "name": "bug", "content": "+1", "state": "cl
 IN_PATH = {
     "owner": "gerivdb", "org": "gerivdb", "repo": "WAZAA", "username": "anna", "assignee": "tom", "name": "bug",
     "issue_number": 29, "pull_number": 30, "delivery_id": 1, "reaction_id": 1, "issue_id": 1, "review_id": 1,
-    "review_comment_id": 1, "code": "x", "branch": "main", "path": "a/b.md",
+    "review_comment_id": 1, "code": "x", "branch": "main", "path": "a/b.md", "basehead": "main...change-30",
 }  # fmt: skip
 
 

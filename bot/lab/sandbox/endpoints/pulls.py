@@ -7,11 +7,14 @@ from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.merging import check_plan
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.shapes.pull import branch_of, files, listed_pull
+from bot.lab.sandbox.shapes.diff import list_changed_files
+from bot.lab.sandbox.shapes.pull import branch_of, listed_pull
 
 
 def list_files(call: Call) -> Outcome:
-    return paged(call, files(call.store, pull_at(call)), lambda one: one)
+    branch = branch_of(pull_at(call))
+    files = list_changed_files(call.store, call.repo, branch.base, branch.head)
+    return paged(call, files, lambda file: file)
 
 
 def merge(call: Call) -> Outcome:

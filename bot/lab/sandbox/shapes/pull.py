@@ -1,17 +1,16 @@
-"""Pull requests, their files, reviews, and comments on diffs. This GitHub has no diffs: each is on line 1."""
+"""Pull requests, their reviews, and comments on diffs. Each such comment is on line 1."""
 
 from dataclasses import replace
-from urllib.parse import quote
 
 from bot.errors import BrokenInvariant
-from bot.lab.sandbox.model.commits import blob, changes
+from bot.lab.sandbox.model.commits import changes
 from bot.lab.sandbox.model.merging import conflicts, missing_on
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.issue import issue, page_of, rollup
 from bot.lab.sandbox.shapes.json import Json
-from bot.lab.sandbox.shapes.repository import api_url, repository, web_url
+from bot.lab.sandbox.shapes.repository import api_url, repository
 from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id, simple_user
 from bot.record.comment import anchor, comment_of
@@ -74,34 +73,6 @@ def brief_pull(store: Store, one: Issue) -> Json:
         "head": {"ref": branch.ref.name, "sha": branch.head, "repo": home},
         "base": {"ref": branch.into, "sha": branch.base, "repo": home},
     }
-
-
-def files(store: Store, one: Issue) -> list[Json]:
-    """``diff-entry``: the files that the pull request changes. There are no patches."""
-    branch = branch_of(one)
-    api, page = (at(store, store.repositories[one.at.repo]) for at in (api_url, web_url))
-    shown = []
-    for path, status in changes(store, branch.base, branch.head).items():
-        old, new = (
-            known.files.get(path, b"") if (known := store.commits.get(sha)) else b""
-            for sha in (branch.base, branch.head)
-        )
-        added, gone = len(new.splitlines()), len(old.splitlines())
-        at = f"{branch.head}/{quote(path)}"
-        shown.append(
-            {
-                "sha": blob(new or old),
-                "filename": path,
-                "status": status,
-                "additions": added,
-                "deletions": gone,
-                "changes": added + gone,
-                "blob_url": f"{page}/blob/{at}",
-                "raw_url": f"{page}/raw/{at}",
-                "contents_url": f"{api}/contents/{quote(path)}?ref={branch.head}",
-            }
-        )
-    return shown
 
 
 def pull_request(store: Store, one: Issue) -> Json:
