@@ -104,16 +104,7 @@ class Viewer:
 
     def item(self, item: IssueId) -> Data:
         """A readable item, for the macro ``item``."""
-        audience = self.audience
-        name, state = audience.state.repositories[item.repo].snapshot.name, audience.state_of(item)
-        return {
-            "name": f"{name.name}#{item.number}",
-            "repository": str(name),
-            "number": item.number,
-            "title": audience.title_words(item) or "",
-            "state": state.value if state else None,
-            "url": f"{audience.pages}/{name}/issues/{item.number}",
-        }
+        return self.audience.describe(item)
 
 
 @dataclass(frozen=True, slots=True)

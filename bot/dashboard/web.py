@@ -37,6 +37,7 @@ from bot.dashboard.pages import (
 )
 from bot.dashboard.prefix import add_prefix, begin_visit, remove_prefix
 from bot.dashboard.render import Frame, as_html, as_json, static, version_of
+from bot.dashboard.review import page as review
 from bot.dashboard.sign_in import Provider, SignIn, own_path
 from bot.dashboard.translation import message
 from bot.dashboard.viewers import Viewers
@@ -78,6 +79,7 @@ def all_pages() -> tuple[Page, ...]:
         *operations.PAGES,
         *plan_files.PAGES,
         *related.PAGES,
+        *review.PAGES,
         *search.PAGES,
         *runs.PAGES,
     )

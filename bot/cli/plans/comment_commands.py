@@ -16,6 +16,7 @@ from bot.cli.index import FIRST_STEPS, LOST_ITEM
 from bot.cli.operations import exit_code
 from bot.cli.output.formatting import show
 from bot.cli.plans.drafting import Reply, docs, send, show_reply
+from bot.cli.plans.review import show_review
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION, KEYWORDS, Slot
 from bot.commands.catalogue import catalogue
@@ -23,6 +24,8 @@ from bot.commands.command import Mistake
 from bot.commands.parser import parse_line
 from bot.commands.row import CommandSpec, Place
 from bot.errors import UserMistake
+from bot.features.checks.plan import PlanShown
+from bot.features.checks.review import describe_review
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
 from bot.orchestrator.inputs.quoted_input import TYPED, noted, with_typed
@@ -75,7 +78,7 @@ def _command(row: CommandSpec[Any]) -> click.Command:
             *(_ITEM_AND_STOP.sub(r"\1", word) if has_items else word for word in words),
         )
         act = docs if row.name in ("docs", "split") else send
-        code = exit_code((act if row.acting else _answer)(environment, line), show_reply)
+        code = exit_code((act if row.acting else _answer)(environment, line), _show_answer)
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(LOST_ITEM, err=True)
         return code
@@ -154,6 +157,12 @@ def _typed(example: str, slots: Container[Slot]) -> str:
     return join((program_name(), *words))
 
 
+def _show_answer(reply: Reply) -> None:
+    show_reply(reply)
+    if "review" in reply:
+        show_review(reply["review"])
+
+
 def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
     with opened_or_empty(environment) as found:
         app = app_of(found.state)
@@ -172,6 +181,8 @@ def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
         reply: Reply = {"ok": not message.failed, "message": replies.reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value
+        if isinstance(message, PlanShown):
+            reply["review"] = describe_review(message.item, audience, audience.language)
         if not found.state.applied:
             show(f"ecos has no data here: {FIRST_STEPS}.", err=True)
         return reply

@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 import click
 
@@ -50,13 +51,14 @@ HOW_TO_TICK = "To tick or untick an issue, click its box in the proposal's comme
 class Reply(Outcome, total=False):
     """The answer to a command of comments. ``message`` and the draft's ``text`` are Markdown.
 
-    ``cause``: for ``ecos why``. ``waiting``: the ``draft`` is not written yet.
+    ``cause``: for ``ecos why``. ``waiting``: the ``draft`` is not written yet. ``review``: of ``ecos plan``.
     """
 
     cause: str
     draft: str
     text: str
     waiting: bool
+    review: dict[str, Any]
 
 
 def send(environment: Mapping[str, str], words: Sequence[str]) -> Reply:

@@ -1,7 +1,7 @@
 """The first page: what needs a person, which agents run, and the plans, by recent progress."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from enum import StrEnum
 from functools import partial
 
@@ -27,7 +27,7 @@ from bot.features.awareness.needs import (
 from bot.features.awareness.ranking import brief, signals, waiting_for_people
 from bot.features.awareness.signal import NEEDS, Concern, Signal
 from bot.features.drafts.table import OPEN
-from bot.orchestrator.say.plan_order import Step, order_of
+from bot.orchestrator.say.plan_order import Step, is_pull, order_of
 from bot.orchestrator.say.wording import day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
@@ -124,9 +124,15 @@ def needs(viewer: Viewer, entries: Sequence[Entry]) -> Data:
 def needs_of(plan: Plan) -> Data:
     """Group the needs of the plan, of all that it waits for, and of the pull requests that close those."""
     audience, planned = plan.audience, {plan.master, *plan.rollup.open}
-    pulls = {pull for item in planned for pull in audience.work.near(item).solved_by}
     found = waiting_for_people(planned, audience)
-    return needs(plan.viewer, find_needs(found, audience, planned | pulls))
+    return needs(plan.viewer, find_needs(found, audience, planned | find_open_pulls(plan)))
+
+
+def find_open_pulls(plan: Plan) -> set[IssueId]:
+    """Find the open pull requests among the plan's work, and those that solve it."""
+    audience, planned = plan.audience, {plan.master, *plan.rollup.open}
+    solving = {pull for item in planned for pull in audience.work.near(item).solved_by}
+    return {item for item in planned | solving if audience.open(item) and is_pull(item, audience)}
 
 
 def _overview(viewer: Viewer, *, twin: bool) -> Data:
@@ -157,8 +163,20 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
         "signals": [signal_row(one.signal, viewer, one.more) for one in others],
         "claims": _claims(viewer),
         "masters": rows,
+        "plans_to_review": _list_plans_to_review(plans, entries),
         "first_steps": find_first_steps(viewer),
     }
+
+
+def _list_plans_to_review(plans: Iterable[Plan], entries: Sequence[Entry]) -> list[Data]:
+    """List the plans with pull requests whose review is among the needs."""
+    waiting = {entry.item for entry in entries if entry.rule is Wait.REVIEW}
+    counts = {plan: len(waiting & find_open_pulls(plan)) for plan in plans if waiting}
+    return [
+        {"item": plan.viewer.item(plan.master), "pull_requests": count}
+        for plan, count in counts.items()
+        if count
+    ]
 
 
 def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str | None:

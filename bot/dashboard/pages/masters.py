@@ -10,7 +10,7 @@ from bot.dashboard.cache import Cache
 from bot.dashboard.filters import Filters
 from bot.dashboard.graphs.plan import graph, with_all_items
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
-from bot.dashboard.pages.home import GROUPS, needs_of, with_actions
+from bot.dashboard.pages.home import GROUPS, find_open_pulls, needs_of, with_actions
 from bot.dashboard.paging import number
 from bot.dashboard.past import Past, looking_back
 from bot.dashboard.plan import INDIRECT, ROWS, STATUSES, Plan
@@ -119,6 +119,7 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
         "advice": _list_signals([signal for signal in found if signal.rule not in NEEDS], plan),
         "others": _list_signals([signal for signal in found if signal.rule not in GROUPS], plan),
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
+        "open_pull_requests": len(find_open_pulls(plan)),
         "checks": plan.checks(),
         "silences": plan.silences(),
         "drafts": drafts(plan.master, plan.viewer),

@@ -4,15 +4,13 @@ from bot.commands.arguments import Slot
 from bot.commands.canonical import item
 from bot.commands.command import Command
 from bot.commands.row import CommandSpec, Group
-from bot.features.checks.facts import CHECK
-from bot.features.checks.verdict import NAMES, TEXTS, state_words
+from bot.features.checks.verdict import NAMES, TEXTS, find_head, state_words
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.plan_order import Step, is_pull, merge_order
 from bot.orchestrator.say.wording import listed
-from bot.record.detail import CheckKept
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
 from bot.state.cycles import Path
@@ -91,19 +89,12 @@ def _step(step: Step, audience: Audience, *, free: bool = False) -> str:
         say.plan_row(
             name=audience.name(step.item),
             title=audience.title(step.item),
-            commit=_commit(step.item, audience),
+            commit=find_head(step.item, audience.state)[:SHORT],
             waits=Markdown(", ").join(waits),
             more=max(0, len(step.waits) - NAMES),
             unread=say.misread(count=step.unread) if step.unread else "",
         )
     )
-
-
-def _commit(item: IssueId, audience: Audience) -> str:
-    """The head commit. For an imported pull request it is known once its check was written."""
-    own = audience.state.own.get((item, CHECK))
-    kept = own.details.get(CheckKept) if own else None
-    return audience.state.heads.get(item, kept.commit if kept else "")[:SHORT]
 
 
 def _path(path: Path, audience: Audience) -> Markdown:

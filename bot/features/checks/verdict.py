@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
+from bot.features.checks.facts import CHECK
 from bot.github.writes.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
@@ -10,9 +11,10 @@ from bot.orchestrator.say.findings import Dependency, Findings
 from bot.orchestrator.say.name_suggestion import nearest
 from bot.orchestrator.say.unresolved import Cause, Unresolved
 from bot.orchestrator.say.wording import minute
+from bot.record.detail import CheckKept
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import is_on_side_branch
-from bot.state.model import Proof
+from bot.state.model import Proof, State
 from bot.text.escape import quoted
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown, Texts
@@ -167,6 +169,13 @@ def _dependency(one: Dependency, audience: Audience) -> str:
             either=one.either and not one.done,
         )
     )
+
+
+def find_head(pull: IssueId, state: State) -> str:
+    """Find the head commit, or return nothing. That of an imported pull request is known once its check was written."""
+    own = state.own.get((pull, CHECK))
+    kept = own.details.get(CheckKept) if own else None
+    return state.heads.get(pull, kept.commit if kept else "")
 
 
 def state_words(one: Dependency, audience: Audience) -> str:

@@ -174,6 +174,18 @@ class Audience:
         words = self.title_words(item)
         return Markdown(f" {quoted(words)}" if words else "")
 
+    def describe(self, item: IssueId) -> dict[str, Any]:
+        """Describe a readable item as JSON."""
+        name, state = self.state.repositories[item.repo].snapshot.name, self.state_of(item)
+        return {
+            "name": f"{name.name}#{item.number}",
+            "repository": str(name),
+            "number": item.number,
+            "title": self.title_words(item) or "",
+            "state": state.value if state else None,
+            "url": f"{self.pages}/{name}/issues/{item.number}",
+        }
+
     def title_words(self, item: IssueId) -> str | None:
         known = self.state.items.get(item)
         if known is None:

@@ -71,7 +71,7 @@ async def test_from_a_wheel_to_a_finished_plan(chromium, installed, laptop):
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
         wish = ("textbox", "What should the agent change", "Store the weight too.")
-        await click("issues/noor/core/2", wish, ("button", "Ask for changes"))
+        await click("issues/noor/core/2", wish, ("button", "Request changes"))
         await up.says(f"updated noor/core#{first.at.number}")
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
         assert laptop.list_pulls("app") == []

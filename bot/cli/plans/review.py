@@ -1,0 +1,56 @@
+"""Prints what ``ecos plan`` says below the merge order: what each pull request brings, and what is missing."""
+
+from collections.abc import Iterator
+
+from bot.cli.output.formatting import show
+from bot.features.checks.plan import SHORT
+from bot.features.checks.review import Json
+
+
+def show_review(review: Json) -> None:
+    """Print the result of ``describe_review``."""
+    for pull in review["pull_requests"]:
+        show("\n".join(("", *_describe_pull(pull))))
+    if review["missing"] or review["lines_without_issue"]:
+        show("\nStill missing:")
+    for issue in review["missing"]:
+        reasons = "; ".join(issue["reasons"]) or "nobody has begun it"
+        show(f"  {_name(issue['item'])}: {issue['status']} ({reasons})")
+    for words in review["lines_without_issue"]:
+        show(f"  {words}: no issue yet")
+
+
+def _describe_pull(pull: Json) -> Iterator[str]:
+    yield f"{_name(pull['item'])}, by {pull['by']}"
+    yield f"  Checks: {_describe_checks(pull['checks'])}"
+    if pull["changes_requested"]:
+        yield "  Changes are requested."
+    for issue in pull["issues"]:
+        yield f"  {_name(issue['item'])}"
+        for criterion in issue["criteria"]:
+            yield f"    Criterion: {criterion}"
+        for delivery in issue["deliveries"]:
+            yield from _describe_delivery(delivery)
+
+
+def _describe_checks(checks: Json) -> str:
+    results = [f"{failure['name'] or 'a check'} failed" for failure in checks["failed"]]
+    if checks["passed"]:
+        results.append(f"{checks['passed']} passed")
+    return ", ".join(results) or "no results"
+
+
+def _describe_delivery(delivery: Json) -> Iterator[str]:
+    kind = "Repair" if delivery["repair"] else "Commit"
+    warning = " (the agent broke off)" if delivery["broke_off"] else ""
+    yield f"    {kind} {delivery['commit'][:SHORT]}{warning}"
+    if delivery["agent_summary"]:
+        yield "      The agent says:"
+    for line in delivery["agent_summary"].splitlines():
+        yield f"      > {line}"
+    for command in delivery["tests_passed"]:
+        yield f"      Test passed: {command}"
+
+
+def _name(item: Json) -> str:
+    return f"{item['name']} {item['title']}".strip()

@@ -1,0 +1,140 @@
+"""What a person needs to review a plan, without the diffs. The dashboard and ``ecos plan`` both show it. Pure."""
+
+from typing import Any
+
+from bot.features.checks.verdict import find_head, state_words
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.findings import Dependency
+from bot.orchestrator.say.plan_order import Step, merge_order
+from bot.record.snapshots import RunSnapshot
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.deliveries import DELIVERIES, Delivery
+from bot.state.feature_tables.repairs import is_agents, issue_of, open_requests, repair_of
+from bot.state.feature_tables.runs import Blame, blame_failure, head_runs
+from bot.text.markdown.strip import without_markup
+from bot.vocabulary import IssueId, Language, TextId
+from bot.work.plan import contained, list_open_tasks, progress
+from bot.work.texts import reason_words
+
+Json = dict[str, Any]
+
+
+def describe_review(plan: IssueId, audience: Audience, language: Language) -> Json:
+    """Describe the open pull requests of ``plan`` in merge order, and the work that none of them brings."""
+    order = merge_order(plan, audience)
+    pulls = [_describe_pull(step, audience, is_stopped=False) for step in order.free]
+    pulls += [_describe_pull(step, audience, is_stopped=True) for step in order.stopped]
+    brought = {step.item for step in (*order.free, *order.stopped)}
+    brought |= {issue for pull in brought for issue in _list_issues(pull, audience)}
+    work = audience.work
+    missing = [
+        item
+        for item in contained(plan, work)
+        if work.is_open(item) and item not in brought and not work.open_work(item)
+    ]
+    return {
+        "item": audience.describe(plan),
+        "done": progress(plan, work).done,
+        "total": progress(plan, work).total,
+        "pull_requests": pulls,
+        "missing": [_describe_missing(issue, audience, language) for issue in missing],
+        "lines_without_issue": [
+            words
+            for whole, tasks in list_open_tasks(plan, work).items()
+            for words in audience.tasks(whole, tasks)
+        ],
+    }
+
+
+def _describe_pull(step: Step, audience: Audience, *, is_stopped: bool) -> Json:
+    """``is_stopped``: merging the pull requests before it is not enough."""
+    pull, state = step.item, audience.state
+    runs = head_runs(pull, state)
+    branches = BRANCHES.of(state).get(pull)
+    return {
+        "item": audience.describe(pull),
+        "by": repair_of(pull, state).maker or f"@{state.items[pull].author.login}",
+        "head": find_head(pull, state) or None,
+        "side_branch": bool(branches and branches.base),
+        "checks": {
+            "passed": sum(not run.failed for run in runs),
+            "failed": [_describe_failure(run, pull, audience) for run in runs if run.failed],
+        },
+        "stopped": is_stopped,
+        "waits_for": [_describe_wait(wait, audience) for wait in step.waits],
+        "unknown_dependencies": step.unread,
+        "changes_requested": bool(open_requests(pull, state)),
+        "repairable": is_agents(pull, state) and issue_of(pull, state) is not None,
+        "issues": [
+            _describe_issue(issue, pull, audience) for issue in _list_issues(pull, audience)
+        ],
+    }
+
+
+def _describe_failure(run: RunSnapshot, pull: IssueId, audience: Audience) -> Json:
+    repository = audience.state.repositories[pull.repo].snapshot.name
+    return {
+        "name": _read_text(run.name, audience),
+        "url": f"{audience.pages}/{repository}/{run.page}",
+        "caused_by_change": blame_failure(run) is Blame.WORK,
+    }
+
+
+def _describe_wait(wait: Dependency, audience: Audience) -> Json:
+    closers = sorted(audience.work.near(wait.item).closed_by)
+    return {
+        "item": audience.describe(wait.item),
+        "closed_by": [audience.describe(pull)["name"] for pull in closers if audience.open(pull)],
+        "state": state_words(wait, audience) or "unknown",
+    }
+
+
+def _list_issues(pull: IssueId, audience: Audience) -> list[IssueId]:
+    """List the issues that ``pull`` closes or implements, as far as the readers know them."""
+    near = audience.work.near(pull)
+    return [
+        issue
+        for issue in sorted({*near.closes, *near.implements})
+        if audience.readable(issue) and issue in audience.state.items
+    ]
+
+
+def _describe_issue(issue: IssueId, pull: IssueId, audience: Audience) -> Json:
+    deliveries = DELIVERIES.of(audience.state).get(issue, ())
+    return {
+        "item": audience.describe(issue),
+        "criteria": audience.tasks(issue, progress(issue, audience.work).criteria),
+        "deliveries": [
+            _describe_delivery(delivery, audience)
+            for delivery in deliveries
+            if delivery.pull == pull
+        ],
+    }
+
+
+def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
+    return {
+        "commit": delivery.commit,
+        "agent_summary": _read_text(delivery.summary, audience),
+        "tests_passed": _read_text(delivery.tests, audience).splitlines(),
+        "repair": delivery.is_repair,
+        "broke_off": delivery.broke_off,
+    }
+
+
+def _describe_missing(issue: IssueId, audience: Audience, language: Language) -> Json:
+    standing = audience.work.standing(issue)
+    reasons = (
+        reason_words(reason, audience.short, language, audience.words)
+        for reason in standing.reasons
+    )
+    return {
+        "item": audience.describe(issue),
+        "status": standing.status.value,
+        "reasons": [without_markup(reason) for reason in reasons],
+    }
+
+
+def _read_text(text: TextId | None, audience: Audience) -> str:
+    """Return the words of ``text``; nothing if there is none, or it was erased."""
+    return (audience.words(text) if text else None) or ""

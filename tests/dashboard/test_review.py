@@ -1,0 +1,228 @@
+"""The page on which a plan is reviewed. anna may write, tom may triage, and rita only reads what is public."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.plans.review import show_review
+from bot.config.dashboard import Open
+from bot.dashboard.review import page
+from bot.dashboard.review.diffs import LINES_A_FILE, LONGEST_LINE, describe_files
+from bot.dashboard.web import Dashboard
+from bot.features.claims.runs import arguments as runs
+from bot.features.claims.runs.operations import PREVIEW
+from bot.github.files.comparison import ChangedFile
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, Rule, Status
+from bot.messaging.tokens import OPERATOR
+from bot.record.clients import Ending
+from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
+from tests.features.claims.runs.crew import WAZAA, RunHarness
+from tests.replica.harness import place
+
+PRIVATE = "Vault"
+MARKUP = '<script>alert("x")</script>'
+
+
+def path_of(harness, kind="review"):
+    return f"/{kind}/gerivdb/{harness.plan.replace('#', '/')}"
+
+
+def open_pull(harness, issue, files, number=60):
+    ref = place(issue)
+    harness.act(acts.OpenPull("anna", ref.repo, "Fix", f"Closes #{ref.number}", number, files))
+    harness.settle()
+
+
+def head_of(harness, number=60):
+    return harness.world.store.issues[harness.id(f"WAZAA#{number}")].branch.head
+
+
+def deliver(harness, job, summary):
+    delivered = runs.Delivered(
+        branch="ecos/work", commit=head_of(harness), summary=summary, tests=("make test",)
+    )
+    harness.end(job, Ending.PULL_REQUEST, pull_request=60, delivered=delivered)
+    harness.settle()
+
+
+def start_with_delivery():
+    harness = RunHarness()
+    criteria = "## Acceptance criteria\n\n- [ ] Rounds to cents"
+    harness.rewrite("anna", harness.issue, f"Part of {harness.plan}\n\n{criteria}")
+    harness.settle()
+    job = harness.job()
+    harness.act(harness.opening(job))
+    deliver(harness, job, f"I rounded \u202e{MARKUP}")
+    return harness
+
+
+def list_paths(diff):
+    return [file["path"] for file in diff["files"]]
+
+
+def test_pull_requests_of_people_are_in_merge_order_with_their_whole_diff_and_what_is_missing():
+    harness = RunHarness()
+    later = harness.part(body=f"Depends on {harness.issue}")
+    last = harness.part(body=f"Depends on {later}")
+    harness.says("anna", harness.plan, "/ecos track")
+    open_pull(harness, later, {"web.py": "import api\n"}, 60)
+    open_pull(harness, harness.issue, {"api.py": "def pay():\n    return 1\n"}, 61)
+    harness.act(acts.EndWorkflow("anna", WAZAA, "tests", "failure", 60))
+    harness.settle()
+    anna = Visitor(harness, "anna")
+
+    review = anna.json(path_of(harness))
+    first, second = review["pull_requests"]
+    assert (first["item"]["number"], first["head"]) == (61, head_of(harness, 61))
+    assert (list_paths(first["diff"]), list_paths(second["diff"])) == (["api.py"], ["web.py"])
+    assert [wait["item"]["name"] for wait in second["waits_for"]] == [harness.issue]
+    assert second["waits_for"][0]["closed_by"] == ["WAZAA#61"]
+    assert [check["name"] for check in second["checks"]["failed"]] == ["tests"]
+    (missing,) = review["missing"]
+    assert (missing["item"]["name"], missing["reasons"]) == (last, [f"waits for {later}"])
+
+    shown = anna.html(path_of(harness))
+    assert '<span class="is-keyword">def</span>' in shown
+    assert shown.count('class="part whole" open') == 2
+    assert f'href="{path_of(harness, "merge")}"' in shown
+    assert 'href="/merge/gerivdb/WAZAA/61"' in shown
+    assert "/merge/" not in Visitor(harness, "tom").html(path_of(harness))
+    for linking in ("/", path_of(harness, "masters")):
+        assert f'href="{path_of(harness)}"' in anna.html(linking)
+
+
+def test_an_issue_has_its_criteria_summary_tests_and_diff_and_no_other_commit_is_hidden(capsys):
+    harness = start_with_delivery()
+    harness.act(acts.Push("anna", WAZAA, 60, {"by_hand.py": "x = 1\n"}))
+    harness.settle()
+    tom = Visitor(harness, "tom")
+
+    review = tom.json(path_of(harness))
+    (pull,) = review["pull_requests"]
+    (issue,) = pull["issues"]
+    (delivery,) = issue["deliveries"]
+    assert (issue["criteria"], delivery["tests_passed"]) == (["Rounds to cents"], ["make test"])
+    assert list_paths(delivery["diff"]) == ["a.py"]
+    assert [list_paths(commit["diff"]) for commit in pull["other_commits"]] == [["by_hand.py"]]
+    assert list_paths(pull["diff"]) == ["a.py", "by_hand.py"]
+    shown = tom.html(path_of(harness))
+    assert "The agent says" in shown
+    assert "&lt;script&gt;" in shown
+    assert MARKUP not in shown
+    assert "\u202e" not in shown
+
+    show_review(review)
+    printed = capsys.readouterr().out
+    assert "Criterion: Rounds to cents\n" in printed
+    assert "The agent says:\n      > I rounded" in printed
+    assert "Test passed: make test\n" in printed
+
+
+def test_a_request_for_changes_reaches_the_agent():
+    harness = RunHarness()
+    harness.deliver(harness.job())
+    tom = Visitor(harness, "tom")
+    form = form_in(tom.html(path_of(harness)), "/actions/changes")
+    assert "/actions/" not in Visitor(harness, "rita").html(path_of(harness))
+
+    assert tom.post("/actions/changes", **form, text="Round half to even.").status_code == 303
+    assert "changes requested" in tom.html(path_of(harness))
+    (context,) = harness.run(harness.request(OPERATOR, harness.asking(), PREVIEW)).contexts
+    assert "Round half to even." in str(context)
+
+
+@pytest.mark.parametrize("undoes_base", [False, True])
+def test_a_commit_that_merges_the_base_shows_its_own_files_and_hides_none(undoes_base):
+    harness = start_with_delivery()
+    harness.act(acts.WriteFile("anna", WAZAA, "of_base.py", "y = 2\n"))
+    files = {"own.py": "z = 3\n"} | ({"of_base.py": None} if undoes_base else {})
+    harness.act(acts.Push("anna", WAZAA, 60, files, rebase=True))
+    store = harness.world.store
+    base = store.issues[harness.id("WAZAA#60")].branch.base
+    merge = replace(store.commits[head_of(harness)], merges=base)
+    harness.world.store = replace(store, commits=store.commits.set(merge.sha, merge))
+    harness.settle()
+
+    (pull,) = Visitor(harness, "tom").json(path_of(harness))["pull_requests"]
+    (commit,) = pull["other_commits"]
+    assert (commit["merges"], list_paths(commit["diff"])) == (True, ["own.py"])
+    assert list_paths(pull["diff"]) == ["a.py", *sorted(files)]
+    assert pull["shown_by_commit"] is not undoes_base
+
+
+def test_markup_stays_text_hidden_characters_show_and_missing_lines_are_explained():
+    harness = RunHarness()
+    files = {
+        f"{MARKUP}\u202e.html": f"{MARKUP}\n",
+        "access.py": 'role = "user\u202e \u2066# admin"\rgrant()\n',
+        "logo.png": "\0PNG",
+        "huge.txt": "line\n" * 100_000,
+    }
+    open_pull(harness, harness.issue, files)
+
+    shown = Visitor(harness, "rita").html(path_of(harness))
+    assert "<script>" not in shown
+    assert "&lt;script&gt;" in shown
+    for character in "\u202e\u2066\r":
+        assert character not in shown
+        assert f'<span class="is-hidden">&lt;U+{ord(character):04X}&gt;</span>' in shown
+    assert "this file is binary" in shown
+    assert 'too large. <a href="https://github.com/gerivdb/WAZAA/pull/60/files">' in shown
+
+
+def test_a_patch_of_100_000_lines_is_cut_and_so_is_a_long_line():
+    patch = "@@ -0,0 +1,100000 @@" + "\n+line" * 100_000
+    wide = "@@ -0,0 +1 @@\n+" + "x" * 100_000
+    huge, minified = describe_files(
+        [
+            ChangedFile("huge.txt", "added", 100_000, 0, patch),
+            ChangedFile("app.js", "added", 1, 0, wide),
+        ]
+    )
+    assert (len(huge["lines"]), huge["omitted"]) == (LINES_A_FILE, "cut")
+    assert minified["lines"][1]["parts"] == [("", "x" * LONGEST_LINE)]
+    assert minified["omitted"] == "cut"
+
+
+def test_files_for_which_the_page_has_no_room_are_named_with_a_link(monkeypatch):
+    monkeypatch.setattr(page, "LINES_A_PAGE", 3)
+    harness = RunHarness()
+    open_pull(harness, harness.issue, {"a.txt": "first\n", "b.txt": "second\n"})
+    shown = Visitor(harness).html(path_of(harness))
+    assert ("first" in shown, "b.txt" in shown, "second" in shown) == (True, True, False)
+    assert 'is cut. <a href="https://github.com/gerivdb/WAZAA/pull/60/files">' in shown
+
+
+def test_a_hidden_repository_leaves_no_trace_and_its_code_needs_the_right_to_read():
+    harness = RunHarness()
+    rita = Visitor(harness, "rita")
+    before = rita.json(path_of(harness)), rita.html(path_of(harness))
+    open_pull(harness, harness.part(repo=PRIVATE), {"secret.txt": "the recipe\n"}, 900)
+    harness.part(repo=PRIVATE)
+    harness.settle()
+
+    assert "the recipe" in Visitor(harness, "anna").html(path_of(harness))
+    assert (rita.json(path_of(harness)), rita.html(path_of(harness))) == before
+    assert rita.get(f"/review/gerivdb/{PRIVATE}/900").status_code == 404
+    open_to_all = Dashboard(replace(SETTINGS, open=Open.EVERYTHING), parts_of(harness), b"key")
+    shown = Visitor(harness, None, open_to_all).html(path_of(harness))
+    assert f"{PRIVATE}#900" in shown
+    assert "secret.txt" not in shown
+
+
+@pytest.mark.parametrize("status", [404, 502])
+def test_without_github_the_page_shows_the_rest_and_a_diff_is_fetched_once(status):
+    harness = RunHarness()
+    open_pull(harness, harness.issue, {"a.txt": "first\n"})
+    refusing = FaultPlan((Rule(Status(status), "GET", ".*/compare/", times=99),))
+    harness.world.faults, rita = refusing, Visitor(harness, "rita")
+    shown = rita.html(path_of(harness))
+    assert "GitHub did not give the diff" in shown
+    assert head_of(harness) in shown
+
+    harness.world.faults = FaultPlan()
+    assert "a.txt" in rita.html(path_of(harness))
+    harness.world.faults = refusing
+    harness.wait(120_000)
+    assert "a.txt" in rita.html(path_of(harness))
