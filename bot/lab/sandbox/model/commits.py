@@ -62,7 +62,12 @@ def blob(content: bytes) -> str:
 def tip(store: Store, repo: RepoId) -> str:
     """The newest commit of the default branch. That of a new repository is empty."""
     name = store.default_branch(repo)
-    return store.tips.get(Ref(repo, name)) or sha_of(f"{repo}/{name}")
+    return store.tips.get(Ref(repo, name)) or _name_empty_commit(store, repo)
+
+
+def _name_empty_commit(store: Store, repo: RepoId) -> str:
+    """Return the id of the commit with which a repository begins. The store does not hold it."""
+    return sha_of(f"{repo}/{store.default_branch(repo)}")
 
 
 def tip_of(store: Store, ref: Ref) -> str | None:
@@ -100,9 +105,11 @@ def _parents(store: Store, sha: str) -> Iterator[str]:
 def found(store: Store, repo: Repository, ref: str) -> Commit | None:
     """The commit that a SHA or the name of a branch means; None if the repository does not have it."""
     ref = ref.removeprefix("refs/").removeprefix("heads/")
-    if ref in ("HEAD", repo.default_branch, tip(store, repo.id)):
+    if ref in ("HEAD", repo.default_branch):
+        ref = tip(store, repo.id)
+    if ref in (tip(store, repo.id), _name_empty_commit(store, repo.id)):
         empty = Commit(
-            tip(store, repo.id),
+            ref,
             None,
             repo.id,
             repo.default_branch,
