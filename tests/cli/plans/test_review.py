@@ -1,14 +1,27 @@
 """``ecos plan`` prints the merge order as ever, and below it the review."""
 
 import json
+from contextlib import nullcontext
+
+from bot.cli.client.ledger import Opened
+from tests.features.claims.runs.crew import RunHarness
 
 
-def test_the_review_follows_the_merge_order(ecos):
-    answer = json.loads(ecos("plan", "WAZAA#30", "--json").out)
-    printed = ecos("plan", "WAZAA#30").out
+def test_the_review_follows_the_merge_order(ecos, monkeypatch):
+    harness = RunHarness()
+    later = harness.part(body=f"Depends on {harness.issue}")
+    harness.settle()
+    harness.deliver(harness.job())
+    ledger = nullcontext(Opened(harness.history, harness.state))
+    monkeypatch.setattr("bot.cli.plans.comment_commands.opened_or_empty", lambda _: ledger)
 
-    assert answer["ok"]
-    (pull,) = answer["review"]["pull_requests"]
-    assert pull["item"]["name"] == "WAZAA#30"
-    assert printed.startswith(f"{answer['message']}\n\nWAZAA#30 {pull['item']['title']}, by @")
-    assert "\n  Checks: no results\n" in printed
+    answer = json.loads(ecos("plan", harness.plan, "--json").out)
+    assert [pull["item"]["name"] for pull in answer["review"]["pull_requests"]] == ["WAZAA#60"]
+    assert ecos("plan", harness.plan).out == (
+        f"{answer['message']}\n\n"
+        "WAZAA#60 Fix, by coder\n"
+        "  Checks: no results\n"
+        f"  {harness.issue} A part\n\n"
+        "Still missing:\n"
+        f"  {later} A part: blocked (waits for {harness.issue})\n"
+    )
