@@ -24,13 +24,8 @@ from bot.runner.claim import Claim
 from bot.runner.delivery import forget_summary
 from bot.runner.folder import Saved, Stage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.workspace import (
-    ForeignCommits,
-    JointConflict,
-    NeedsPerson,
-    PullClosed,
-    Workspace,
-)
+from bot.runner.git.obstacles import ForeignCommits, JointConflict, NeedsPerson, PullClosed
+from bot.runner.git.workspace import Workspace
 from bot.runner.judge import Judge
 from bot.runner.parts import Event, Parts
 from bot.runner.prompt import Entry

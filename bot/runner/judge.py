@@ -11,11 +11,9 @@ from bot.runner.blame.owner import Blame
 from bot.runner.claim import Claim
 from bot.runner.delivery import Evidence, deliver, describe_delivery, write_commit_message
 from bot.runner.folder import Stage
-from bot.runner.git.workspace import (
-    Changes,
-    Refused,
-    Workspace,
-)
+from bot.runner.git.changes import Changes
+from bot.runner.git.obstacles import Refused
+from bot.runner.git.workspace import Workspace
 from bot.runner.parts import Parts
 from bot.runner.prompt import Entry
 from bot.runner.result import Result

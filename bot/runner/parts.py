@@ -14,7 +14,8 @@ from bot.runner.connection import Connection
 from bot.runner.folder import Folder
 from bot.runner.git.check import Rules
 from bot.runner.git.program import check_git
-from bot.runner.git.workspace import Workspace, Workspaces
+from bot.runner.git.workspace import Workspace
+from bot.runner.git.workspaces import Workspaces
 from bot.runner.prompt import Entry, Situation, prompt_for
 from bot.runner.pulls import Pulls
 from bot.system.clock import wall_clock

@@ -13,12 +13,14 @@ from bot.record.clients import Ending
 from bot.runner import judge
 from bot.runner.description import Report, add_section
 from bot.runner.folder import Folder
-from bot.runner.git.workspace import Workspaces
+from bot.runner.git.workspaces import Workspaces
+from bot.runner.pulls import PullRequest
 from bot.state.feature_tables.deliveries import DELIVERIES
 from bot.text.links import read_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
-from bot.vocabulary import RepoName
+from bot.vocabulary import IssueRef, RepoName
+from tests.runner.git.origin import REPO, Origin, git, publish
 from tests.runner.machine import SHARING, open_machine
 
 pytestmark = pytest.mark.anyio
@@ -197,6 +199,53 @@ async def test_changed_dependency_brings_an_agent_only_if_the_tests_fail(machine
     assert list_subjects(lab, table) == ["Add a table", "Address the review: Add a table"]
     repairs = ["Follow a changed dependency: Show it"] if breaks else []
     assert list_subjects(lab, page) == ["Show it", *repairs]
+
+
+@pytest.mark.long
+async def test_stop_ends_the_wait_for_another_result(machine):
+    await plan_two_issues(machine)
+    attempt = await machine.claim_issue(OWN_FILE)
+    workspace = await machine.parts.workspace(attempt.job)
+    await workspace.prepare()
+    async with workspace.joining(attempt.job.joint.branch):
+        running = asyncio.create_task(attempt.run())
+        await machine.lab.until(lambda: attempt.claim.activity == "waiting" or running.done())
+        attempt.claim.stop(Ending.STOPPED, "a person stopped it")
+        assert (await running).ending is Ending.STOPPED
+    assert machine.lab.pulls() == {}
+
+
+async def prepare_joint(origin, number):
+    work = await origin.runner().of(IssueRef(REPO, number), "Add it", joint="ecos/plan-9")
+    assert await work.prepare() == ()
+    return work
+
+
+async def test_commit_of_an_issue_has_only_its_work_although_the_base_moved(tmp_path):
+    origin = Origin(tmp_path)
+    first, second = await prepare_joint(origin, 1), await prepare_joint(origin, 2)
+    await publish(first, {"first.txt": "1"})
+    origin.push("main", {"person.txt": "0"})
+    await publish(second, {"second.txt": "2"})
+    assert origin.files("ecos/plan-9") == ["a.txt", "first.txt", "person.txt", "second.txt"]
+    assert git(origin.bare, "show", "--format=", "--name-only", second.joined[2]) == "second.txt"
+    assert second.joined[1] == first.published_commit
+
+
+async def test_push_that_arrives_after_the_merge_is_repeated_in_the_next_round(tmp_path):
+    origin = Origin(tmp_path)
+    await publish(await prepare_joint(origin, 1), {"first.txt": "1"})
+    merged_tip = origin.history("ecos/plan-9")[0]
+
+    async def find_pull(_, branch):
+        if branch != "ecos/plan-9" or origin.history(branch)[0] == merged_tip:
+            return None
+        git(origin.bare, "update-ref", "refs/heads/main", merged_tip)
+        return PullRequest(3, "merged")
+
+    origin.newest = find_pull
+    await publish(await prepare_joint(origin, 2), {"second.txt": "2"})
+    assert origin.files("ecos/plan-9-2") == ["a.txt", "first.txt", "second.txt"]
 
 
 def make_job(number):

@@ -6,6 +6,7 @@ import pytest
 from msgspec import structs
 
 from bot.errors import Misconfigured
+from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import SIBLINGS
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
@@ -37,6 +38,29 @@ async def test_private_sibling_leaves_the_workspace_of_a_repository_that_became_
         private, missing = [event.detail for event in machine.events if "no copy" in event.detail]
         assert private.replace("shop/api", "shop/missing") == missing
         assert "share_code" in private
+
+
+@pytest.mark.long
+async def test_base_is_tried_with_the_repositories_of_done_blockers(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy=SHARING)) as machine:
+        blocker = machine.lab.open("api", "Add a table")
+        machine.lab.open("web", "Show it", f"Depends-On: {blocker}")
+        machine.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
+        test = "test -d ../api && test ! -e wrong.txt"
+        assert await machine.run_once("touch wrong.txt", test, attempts=1) == ["tests-failed"]
+        assert len([*tmp_path.glob("runner/work/*/wbase/api")]) == 1
+
+
+async def test_second_sibling_of_one_name_is_left_out_with_a_reason(machine, monkeypatch):
+    web = machine.lab.stage.world.store.names[RepoName("shop", "web")]
+
+    async def answer(*_):
+        return runs.Siblings((runs.Sibling("shop/web", web), runs.Sibling("other/Web", 9)))
+
+    monkeypatch.setattr(machine.parts.bot, "insist", answer)
+    parts = replace(machine.parts, report=machine.events.append)
+    assert [copy.name for copy in await siblings.Siblings(parts, "shop/api").fetch([1])] == ["web"]
+    assert "no copy of other/Web: ../Web is shop/web" in machine.events[0].detail
 
 
 async def test_older_bot_gives_no_siblings(machine, monkeypatch):

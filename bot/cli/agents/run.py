@@ -31,7 +31,7 @@ from bot.features.claims.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, 
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles
 from bot.runner.connection import Connection
-from bot.runner.git.workspace import Workspaces
+from bot.runner.git.workspaces import Workspaces
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import Parts
 from bot.runner.profile_changes import following_profile

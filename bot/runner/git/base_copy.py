@@ -10,7 +10,7 @@ from bot.runner.git.check import Rules
 from bot.runner.git.clone import ORIGIN
 from bot.runner.git.room import Copy, Room
 from bot.runner.git.tree import Tree
-from bot.runner.git.workspace import Workspaces
+from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import Remote
 from bot.system.files import remove_tree
 

@@ -75,7 +75,9 @@ class Clone:
 
     def __init__(self, folder: Path, git: Git, token: Callable[[], str]) -> None:
         self.folder, self.path = folder, folder / "git"
-        self._git, self._token = git, token
+        self.plain_git = git
+        """Bound to no repository."""
+        self._token = token
         self._turn, self._moments = asyncio.Lock(), itertools.count()
         self._fetched: dict[tuple[str, ...], tuple[int, dict[str, str]]] = {}
         self.git = self._here(git)
@@ -106,7 +108,7 @@ class Clone:
         async with self._turn:
             if self._fetched.get(wanted, (-1,))[0] < asked:
                 began = next(self._moments)
-                async with self._git.locked(self.folder / "git.lock") as git:
+                async with self.plain_git.locked(self.folder / "git.lock") as git:
                     self._fetched[wanted] = began, await self._fetch(git, remote, wanted)
             refs = self._fetched[wanted][1]
         if base and ORIGIN + base not in refs:
@@ -120,10 +122,12 @@ class Clone:
         """
         self.make_folder()
         if not self.path.exists():
-            async with self._git.locked(self.folder / "git.lock") as git:
+            async with self.plain_git.locked(self.folder / "git.lock") as git:
                 await self._create(git)
         wanted = {f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name}
-        listed = await self._online(self._git, remote)("ls-remote", "--", remote.clone_url, *wanted)
+        listed = await self._online(self.plain_git, remote)(
+            "ls-remote", "--", remote.clone_url, *wanted
+        )
         tips = {ref: commit for commit, ref in map(str.split, listed.splitlines())}
         for ref, name in wanted.items():
             if ref in tips:
@@ -189,7 +193,7 @@ class Clone:
         branch = f"refs/heads/{record.branch}"
         start = record.start or record.pushed
         kept = ""
-        async with self._turn, self._git.locked(self.folder / "git.lock") as locked:
+        async with self._turn, self.plain_git.locked(self.folder / "git.lock") as locked:
             git = self._here(locked)
             self._unlock("*.lock", f"refs/kept/{record.ref.number}/*.lock")
             remove_file(self.path / f"{branch}.lock")
@@ -211,7 +215,7 @@ class Clone:
             return True
         if record.joint_branch:  # Another issue's push may have won, or the round has ended.
             return False
-        git = self._online(self._git, record.remote).with_settings({"protocol.version": "2"})
+        git = self._online(self.plain_git, record.remote).with_settings({"protocol.version": "2"})
         question = ("--negotiate-only", f"--negotiation-tip={record.sent}")
         try:
             common = await git("fetch", *question, "--", record.remote.clone_url)
@@ -234,9 +238,11 @@ class Clone:
 
     async def rehearse_push(self, remote: Remote) -> None:
         """Raise GitFailed if the token may not push. Nothing is sent: GitHub refuses before it lists its branches."""
-        await self._create(self._git)
+        await self._create(self.plain_git)
         no_refs = "refs/none/*:refs/none/*"
-        await self._online(self._git, remote)("push", "--dry-run", "--", remote.clone_url, no_refs)
+        await self._online(self.plain_git, remote)(
+            "push", "--dry-run", "--", remote.clone_url, no_refs
+        )
 
     async def push(self, git: Git, record: Record, commit: str) -> None:
         """Push ``commit``, which descends from the tip that ``record`` knows. Raises PushRejected."""

@@ -9,24 +9,24 @@ import asyncio
 import secrets
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
-from bot.errors import Outage, UserMistake
+from bot.errors import Outage
 from bot.runner.git import carrying
 from bot.runner.git.author import Author
 from bot.runner.git.branches import (
-    branch_for,
-    check_branch_name,
     choose_branch,
     find_base,
     list_earlier_branches,
 )
-from bot.runner.git.check import Findings, Problem, Rules, check_changes, describe_findings
+from bot.runner.git.changes import Changes
+from bot.runner.git.check import Problem, Rules, check_changes, describe_findings
 from bot.runner.git.clone import ORIGIN, Clone, PushRejected
 from bot.runner.git.diff import read_diff
 from bot.runner.git.joint import list_joined, mark_message
 from bot.runner.git.litter import find_source_files
+from bot.runner.git.obstacles import ForeignCommits, JointConflict, NeedsPerson, PullClosed, Refused
 from bot.runner.git.program import Git, GitFailed, shown
 from bot.runner.git.record import Record, read_record, write_record
 from bot.runner.git.room import Copy, Room
@@ -35,108 +35,25 @@ from bot.runner.git.tree import Tree
 from bot.runner.pulls import Pulls, Remote
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import join
-from bot.vocabulary import IssueRef
 
 Refs = Mapping[str, str]
-
-
-class Refused(UserMistake):
-    """The check or GitHub refused the content of the work. The message is for the agent."""
-
-
-class PullClosed(UserMistake):
-    """A person has merged or rejected the pull request that the work was for."""
-
-
-class NeedsPerson(UserMistake):
-    """The work is kept, and is not pushed. The message is for the terminal: it names a folder of this machine."""
-
-
-class ForeignCommits(NeedsPerson):
-    """What came to GitHub meanwhile conflicts with the work. A later attempt gets the conflicts."""
-
-
-class JointConflict(UserMistake):
-    """What came to the plan's branch meanwhile conflicts with the work. The issue's agent gets the conflicts."""
-
-
-@dataclass(frozen=True, slots=True)
-class Changes:
-    """The work in a workspace, as it was checked."""
-
-    commit: str
-    """The workspace's commit, whose tree would be published."""
-    files: tuple[str, ...]
-    """The paths that differ from the base."""
-    unpublished: tuple[str, ...]
-    """The paths that agents changed since the last push."""
-    edited: bool
-    """There is more to publish than a clean merge of the base."""
-    findings: Findings
-
-    @property
-    def tree(self) -> str:
-        return f"{self.commit}^{{tree}}"
-
-
-class Workspaces:
-    """Several slots and several runners may share ``folder``."""
-
-    def __init__(self, folder: Path, pulls: Pulls, environment: Mapping[str, str]) -> None:
-        self._folder = folder.resolve()
-        self.pulls = pulls
-        self.git = Git.of_user(environment)
-        self._clones: dict[int, Clone] = {}
-
-    async def of(
-        self,
-        ref: IssueRef,
-        title: str,
-        branch: str | None = None,
-        rules: Rules | None = None,
-        joint: str = "",
-    ) -> "Workspace":
-        """Nothing is written yet. ``branch`` is that of the issue's pull request, if it has one. Raises Outage.
-
-        ``joint``: the first name of the plan's branch, if the work joins one.
-        """
-        remote = await self.pulls.remote(ref.repo)
-        own_branch = branch_for(ref.number, title)
-        wanted = (joint or own_branch) if branch is None else branch
-        check_branch_name(remote.default_branch, ref)
-        check_branch_name(wanted, ref)
-        if wanted == remote.default_branch:
-            raise Outage(f"the branch of {ref} is the default branch, which is never pushed")
-        record = Record(ref, remote, wanted)
-        if joint:
-            record = Record(ref, remote, own_branch, joint_branch=wanted)
-        return Workspace(self, record, rules or Rules(), is_repair=branch is not None)
-
-    def kept(self) -> list["Workspace"]:
-        records = map(read_record, sorted(self._folder.glob("[0-9]*/[0-9]*.json")))
-        return [Workspace(self, record, Rules()) for record in records if record]
-
-    def get_clone(self, remote: Remote) -> Clone:
-        if remote.id not in self._clones:
-            folder = self._folder / str(remote.id)
-            self._clones[remote.id] = Clone(folder, self.git, self.pulls.token)
-        return self._clones[remote.id]
 
 
 class Workspace:
     """Call :meth:`prepare` first, and any method only while no agent runs here. They raise Outage."""
 
     def __init__(
-        self, owner: Workspaces, record: Record, rules: Rules, *, is_repair: bool = False
+        self, clone: Clone, pulls: Pulls, record: Record, rules: Rules, *, is_repair: bool = False
     ) -> None:
-        self._owner = owner
+        self._pulls = pulls
+        self._git = clone.plain_git
         self._record = record
         self._rules = rules
         self._is_repair = is_repair
         self._wanted_branch = record.joint_branch or record.branch
         self._joint_branch = record.joint_branch
-        self._clone = owner.get_clone(record.remote)
-        self._author = Author(owner.git, self._clone.path, record.remote.clone_url)
+        self._clone = clone
+        self._author = Author(self._git, self._clone.path, record.remote.clone_url)
         self._before_set_up = set[str]()
         self.ref = record.ref
         self.base = record.remote.default_branch
@@ -214,7 +131,7 @@ class Workspace:
     async def _step(self, what: str) -> AsyncIterator[Git]:
         try:
             self._clone.make_folder()
-            async with self._owner.git.locked(self._stem.with_suffix(".lock")) as git:
+            async with self._git.locked(self._stem.with_suffix(".lock")) as git:
                 self._load()
                 yield git
         except (GitFailed, OSError) as error:
@@ -285,7 +202,7 @@ class Workspace:
         own = [self._record.branch] if self._record.commit else []
         earlier = (*own, *list_earlier_branches(refs, self.ref.number))
         branch, self.base = await choose_branch(
-            self._owner.pulls, self.ref, remote, earlier, self._wanted_branch
+            self._pulls, self.ref, remote, earlier, self._wanted_branch
         )
         if self.base != remote.default_branch or branch != self._wanted_branch:
             refs = await self._clone.fetch(remote, branch, self.base)
@@ -296,7 +213,7 @@ class Workspace:
 
         Work that has not joined a plan's branch goes on to the next round once that pull request has ended.
         """
-        pulls, remote = self._owner.pulls, self._record.remote
+        pulls, remote = self._pulls, self._record.remote
         base: str | None
         if self._joint_branch and not self._is_repair:
             self._joint_branch, base = await choose_branch(
@@ -363,7 +280,7 @@ class Workspace:
     async def joining(self, first_name: str) -> AsyncIterator[None]:
         """Wait until no other work on this machine joins the plan's branch, in any of its rounds."""
         lock = self._clone.folder / f"{first_name.rpartition('/')[2]}.lock"
-        async with self._owner.git.locked(lock):
+        async with self._git.locked(lock):
             yield
 
     async def follow_branch(self) -> bool:
@@ -518,7 +435,7 @@ class Workspace:
                 ) from None
             raise
         if self._joint_branch and not await find_base(
-            self._owner.pulls, self.ref, record.remote, self.branch
+            self._pulls, self.ref, record.remote, self.branch
         ):
             return False  # Its pull request has just ended, perhaps without this commit.
         self._record = replace(

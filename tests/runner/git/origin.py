@@ -7,7 +7,8 @@ from pathlib import Path
 
 import msgspec
 
-from bot.runner.git.workspace import Workspace, Workspaces
+from bot.runner.git.workspace import Workspace
+from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import PullRequest, Remote
 from bot.vocabulary import IssueRef, RepoName
 

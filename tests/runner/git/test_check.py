@@ -4,7 +4,7 @@ import pytest
 
 from bot.runner.git import check
 from bot.runner.git.check import Problem, Rules
-from bot.runner.git.workspace import Refused
+from bot.runner.git.obstacles import Refused
 from bot.text.secrets import Secrets
 from tests.runner.git.origin import Origin, commit, git, publish, write
 

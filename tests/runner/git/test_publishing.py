@@ -9,7 +9,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.workspace import NeedsPerson, PullClosed, Refused
+from bot.runner.git.obstacles import NeedsPerson, PullClosed, Refused
 from bot.runner.pulls import PullRequest
 from tests.runner.git.origin import Origin, commit, git, publish, write
 

@@ -12,7 +12,7 @@ import pytest
 from bot.errors import Outage
 from bot.runner.git.branches import branch_for
 from bot.runner.git.check import Problem
-from bot.runner.git.workspace import ForeignCommits, NeedsPerson
+from bot.runner.git.obstacles import ForeignCommits, NeedsPerson
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import IssueRef
 from tests.github.tiny_server import Asked, Say, TinyServer

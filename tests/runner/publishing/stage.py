@@ -17,7 +17,7 @@ from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt
 from bot.runner.connection import Connection
 from bot.runner.folder import Folder
-from bot.runner.git.workspace import Workspaces
+from bot.runner.git.workspaces import Workspaces
 from bot.runner.github import RunnerGitHub
 from bot.runner.parts import Parts
 from bot.runner.pulls import Pulls
