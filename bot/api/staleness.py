@@ -8,7 +8,7 @@ from bot.orchestrator.runtime.freshness import Freshness, Staleness
 from bot.system.notifier import Notifier
 from bot.vocabulary import IssueId, RepoId
 from bot.work import plan as plans
-from bot.work.sources import list_sources
+from bot.work.changes import list_sources
 from bot.work.status import Work
 
 STALE = "stale"

@@ -16,7 +16,7 @@ from bot.state.feature_tables.plans import DIGESTS, ENTRIES, MATCHED, OVERRULED,
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import DAY, IssueId
+from bot.vocabulary import DAY, IssueId, RepoId
 from bot.work.endings import ending
 from bot.work.plan import find_tied_items
 from bot.work.status import OUTSIDER_DAYS, Work
@@ -139,3 +139,17 @@ def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
             # Whether the parts of what waits are blocked also depends on what ``item`` belongs to.
             yield from (waiting, *work.heirs(waiting))
     yield from (end for link in near.unconfirmed for end in (link.source, link.target))
+
+
+def list_sources(item: IssueId, work: Work) -> list[RepoId]:
+    """List the repositories of ``item``, of its plans and pull requests, and of what it or a plan depends on.
+
+    A dependency that is done counts too, since it may have been reopened.
+    """
+    if item not in work.state.items or not work.is_linked(item):
+        return [item.repo]
+    near = work.near(item)
+    related = [item, *work.ancestors(item), *work.wholes(item), *near.named_by, *near.closed_by]
+    for dependency in work.paths_to_dependencies(item):
+        related += [dependency.item, dependency.named]
+    return [*dict.fromkeys(other.repo for other in related)]

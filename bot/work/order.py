@@ -77,6 +77,8 @@ class Selection:
     without: tuple[str, ...] = ()
     only: IssueId | None = None
     """If set, no other item is selected."""
+    unblocked: tuple[IssueId, ...] = ()
+    """Blocked issues that a runner may take, since they can begin in a joint run."""
 
     def has(self, item: IssueId, state: State) -> bool:
         if self.only not in (None, item):

@@ -11,7 +11,6 @@ from textwrap import indent
 from typing import Any
 
 import click
-from msgspec.structs import replace as replace_struct
 
 from bot.cli.agents.run_control import SUBCOMMANDS, folder_of, folder_option
 from bot.cli.agents.run_request import describe_questions, request_work
@@ -197,6 +196,8 @@ def _change_profile(runner: Runner, options: Options, name: str, profile: Profil
 
 async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Next:
     request = _describe_runner(parts.profile, options, runner)
+    if options.dry_run:
+        request["together"] = options.together
     try:
         if options.plan:
             item = complete_item(options.plan, parts.environment)
@@ -273,7 +274,7 @@ async def _until_stopped(runner: Runner) -> bool:
 async def _preview(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
     async with _parts(environment, options, profile) as parts:
         request = await _build_request(parts, options, "dry-run")
-        found = await parts.bot.call(PREVIEW, replace_struct(request, together=options.together))
+        found = await parts.bot.call(PREVIEW, request)
         message = found.message
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()

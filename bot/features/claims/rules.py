@@ -39,10 +39,21 @@ from bot.state.feature_tables.claims import (
     taken,
 )
 from bot.state.feature_tables.holds import Answer, excess_releases, open_question
+from bot.state.feature_tables.joint_runs import find_time_of_basis
 from bot.state.feature_tables.repairs import is_own_branch
 from bot.state.model import State
 from bot.state.repo_settings import masters
-from bot.vocabulary import DAY, HOUR, Duration, Instant, IssueId, Permission, Relation, TextId
+from bot.vocabulary import (
+    DAY,
+    FOREVER,
+    HOUR,
+    Duration,
+    Instant,
+    IssueId,
+    Permission,
+    Relation,
+    TextId,
+)
 from bot.work.reasons import Reason as WorkReason
 from bot.work.reasons import Status, Why
 from bot.work.status import Work, is_workable
@@ -83,18 +94,31 @@ def act(
     )
 
 
-def forbidden(call: WorkCalled, work: Work) -> WorkRefused | None:
+def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkRefused | None:
     """The refusal if the item's status, as the caller sees it, forbids the call. People may claim unready items."""
     item, claim = call.item, CLAIMS.of(work.state).get(call.item)
     if call.verb is Verb.DONE:
         closes = claim is not None and claim.pull is None and call.pull is None
         unfinished = closes and deciding_pull(item, work.state) is None and work.obstacles(item)
         return WorkRefused(item, Reason.UNFINISHED) if unfinished else None
+    is_agents_claim = call.verb is Verb.CLAIM and not _is_person(call)
+    if (
+        is_agents_claim
+        and not is_runner
+        and call.pull
+        and _builds_on_unmerged(call.pull, work.state)
+    ):
+        return WorkRefused(item, Reason.NOT_READY)
     in_review = call.pull or (call.token and deciding_pull(item, work.state))
     wanted = Status.IN_REVIEW if in_review else Status.READY
     if call.verb is not Verb.CLAIM or _is_person(call) or work.status(item) is wanted:
         return None
     return WorkRefused(item, Reason.BLOCKED if work.obstacles(item) else Reason.NOT_READY)
+
+
+def _builds_on_unmerged(pull: IssueId, state: State) -> bool:
+    """Only a runner has the code that such a pull request of a joint run needs."""
+    return find_time_of_basis(pull, state) == FOREVER
 
 
 def hindrances(item: IssueId, work: Work) -> list[WorkReason]:

@@ -4,9 +4,9 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.run_requests import lacks_label
 from bot.state.model import State
 from bot.vocabulary import RepoId
+from bot.work.changes import list_sources
 from bot.work.order import open_items, sort_out
 from bot.work.reasons import Status
-from bot.work.sources import list_sources
 from bot.work.status import for_readers
 
 

@@ -90,13 +90,8 @@ class Backlog:
         wanted: Selection,
         skip: Callable[[IssueId], bool] = lambda _: False,
         of_runner: Barriers | None = None,
-        *,
-        unblocked: Collection[IssueId] = (),
     ) -> Ranked | None:
-        """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others.
-
-        ``unblocked``: issues that count as ready, since they may begin in a joint run.
-        """
+        """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
         state, name = caller.state, str(caller.holder)
         skipped, offers = {*self.released(caller.holder.agent)}, OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
@@ -107,8 +102,8 @@ class Backlog:
         answered, others = answered_for(caller.holder, state, caller.ports.now())
         ranker = Ranker(board.work)
         ready = items.ready
-        if unblocked:
-            ready = sorted((*ready, *map(ranker.ranked, unblocked)), key=Ranked.order)
+        if wanted.unblocked:
+            ready = sorted((*ready, *map(ranker.ranked, wanted.unblocked)), key=Ranked.order)
         resumed = [rank for rank in ready if rank.item in answered] if answered else []
         for one in chain(map(ranker.ranked, repairs), resumed, ready):
             # Others who ask for the caller's own repair are refused, so it does not wait for them.

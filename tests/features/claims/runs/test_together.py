@@ -202,6 +202,14 @@ def test_a_request_for_changes_becomes_a_commit_and_the_dependents_are_tested_ag
     assert crew.next().job is None
 
 
+def test_only_a_runner_repairs_what_builds_on_unmerged_work():
+    crew, _, third = join_chain()
+    crew.says("anna", third, "/ecos repair")
+    crew.wait(120 * MINUTE)
+    assert not crew.call("ada", tools.Claim(third))["ok"]
+    assert short(crew.job()) == third
+
+
 def test_the_commit_of_another_issue_answers_no_review():
     crew, _, _ = start_chain()
     pull = crew.join(crew.job())

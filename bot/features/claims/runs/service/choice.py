@@ -14,6 +14,7 @@ from bot.features.claims.runs.service.units import settings_of
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.repairs import repairable
 from bot.features.claims.tools.screening import HIDDEN
+from bot.frozen import replace
 from bot.messaging.events.formats import timestamp
 from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.record.snapshots import Actor
@@ -106,9 +107,8 @@ class Choice:
                 failing[item] = last[-1].began
             return item in failing
 
-        best = self._backlog.best(
-            self._caller, self.plan, self._wanted, skip, self._barriers, unblocked=self._unblocked
-        )
+        wanted = replace(self._wanted, unblocked=tuple(self._unblocked))
+        best = self._backlog.best(self._caller, self.plan, wanted, skip, self._barriers)
         return best.item if best else min(failing, key=failing.__getitem__, default=None)
 
     def _showed_fault(self, last_two: Sequence[Attempt]) -> bool:

@@ -376,7 +376,7 @@ def _decide_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact
     """Return the facts that the log would add for ``call``: none if it is refused."""
     claiming = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
     is_unblocked = call.joint and may_begin(call.item, call.joint, caller.work())
-    if not is_unblocked and forbidden(claiming, caller.work()):
+    if not is_unblocked and forbidden(claiming, caller.work(), is_runner=True):
         return ()
     return started(call, state, caller.ports.now()).facts
 
