@@ -21,6 +21,7 @@ from bot.features.folding.feature import FOLDING
 from bot.features.imports.feature import IMPORTS
 from bot.features.labels.feature import LABELS
 from bot.features.links.feature import LINKS
+from bot.features.merging.feature import MERGING
 from bot.features.mute.feature import MUTE
 from bot.features.native.feature import NATIVE
 from bot.features.plan_finder.feature import PLAN_FINDER
@@ -65,6 +66,7 @@ FEATURES: tuple[Feature, ...] = (
     READERS,
     PLAN_FINDER,
     STANDING_BACK,
+    MERGING,
 )
 
 

@@ -56,5 +56,7 @@ def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
         yield "`trust` has a new or changed group: its repositories may now show each other's items"
     if any(group not in before.share_code for group in after.share_code):
         yield "`share_code` has a new or changed group: its repositories may now show each other's code"
+    if after.merge and not before.merge:
+        yield "`merge` is on now: ecos merges pull requests when somebody with write rights asks"
     if after.trust_same_readers and not before.trust_same_readers:
         yield "`trust_same_readers` is on now: private repositories may show each other's items"

@@ -142,6 +142,7 @@ async def _dashboard(
         messaging,
         bot.group,
         bot.runs.reports,
+        settings.policy_file if bot.group is None else None,
     )
     serving = service.serving(
         settings, parts, bot.meters.connection, bot.supervisor, adapters.dashboard

@@ -59,6 +59,7 @@ GROUPS: dict[str, tuple[Entry, ...]] = {
         Entry("confirm", "Count a mention as a link", "api#12 from web#7", COMMENT),
         Entry("graph", "Draw an item with its links", "api#12 --out plan.svg", "plans"),
         Entry("plan", "List pull requests in merge order", "api#12", COMMENT),
+        Entry("merge", "Merge a pull request, or all of a plan in order", "api#12", "plans"),
         Entry("check", "Say what a pull request waits for, without the App", "acme/web#8", "plans"),
         Entry("undo", "Take back what ecos did last at an item", "web#7", COMMENT),
         Entry("silence", "Hide a signal of the brief", "unowned web#7 for 14d", COMMENT),

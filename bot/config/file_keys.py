@@ -23,6 +23,7 @@ SERVER_ONLY = (
     "trust",
     "trust_same_readers",
     "share_code",
+    "merge",
     "adopted",
     "agents",
     "people",

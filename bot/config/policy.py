@@ -46,6 +46,7 @@ def policy_in(document: Entry) -> Policy:
         trust=tuple(_groups(keys, "trust")),
         share_code=tuple(_groups(keys, "share_code")),
         trust_same_readers=bool(keys.flag("trust_same_readers")),
+        merge=bool(keys.flag("merge")),
         blocked_label=keys.blocked_label(),
         language=keys.language() or Language.ENGLISH,
         adopted=tuple(_adopted(keys, owners)),
@@ -110,6 +111,7 @@ _LATER_KEYS = (
     b'"selection":null',
     b'"trust_same_readers":false',
     b'"share_code":[]',
+    b'"merge":false',
     b'"agent_rules":' + codec.dump(AgentRules()),
 )
 """With their defaults they are left out of the hash, so that older files keep theirs."""

@@ -3,6 +3,7 @@
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from pathlib import Path
 from typing import Any, TypeVar, cast
 
 from bot.api.calls import Calls
@@ -44,6 +45,8 @@ class Parts:
     messaging: Messaging | None = None
     group: GroupService | PbftService | None = None
     reports: Reports = field(default_factory=Reports)
+    policy_file: Path | None = None
+    """The file whose changes the bot follows."""
     _kept: dict[object, object] = field(default_factory=dict)
 
     @property

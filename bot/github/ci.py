@@ -40,6 +40,7 @@ class Check(Shape):
     name: str
     head_sha: str = ""
     conclusion: str | None = None
+    started_at: datetime | None = None
     completed_at: datetime | None = None
     html_url: str | None = None
     output: Output | None = None
@@ -71,6 +72,8 @@ class WorkflowRun(Shape):
     run_attempt: Id = 1
     event: str = ""
     conclusion: str | None = None
+    name: str | None = None
+    run_started_at: datetime | None = None
 
 
 class Step(Shape):

@@ -35,14 +35,15 @@ RECOVERY_PER_HOUR = 2
 _LONG_AGO = Instant(0)
 _CONTENT = re.compile(r"/(issues|pulls|comments|reviews)(/\d+)?$")
 _RELATION = re.compile(r"/(sub_issues?|dependencies/blocked_by(/\d+)?)$")
+_MERGE = re.compile(r"/pulls/\d+/merge$")
 
 
 def creates_content(call: Call) -> bool:
-    """Whether it writes an issue, pull request, comment or review, or adds or removes a relation between issues.
+    """Whether it writes an issue, pull request, comment or review, merges, or changes a relation between issues.
 
     Edits count as well: GitHub does not say that they do not.
     """
-    if _RELATION.search(call.path):
+    if _RELATION.search(call.path) or _MERGE.search(call.path):
         return call.writes
     return call.method in ("POST", "PATCH") and _CONTENT.search(call.path) is not None
 

@@ -168,6 +168,8 @@ class Policy:
     """Whether a personal account's private items may be named wherever every reader can read them too."""
     share_code: tuple[tuple[RepoName, ...], ...] = ()
     """Groups of private repositories whose files may be shown to each other's readers."""
+    merge: bool = False
+    """Whether ecos merges pull requests when a person asks for it."""
 
 
 class FileKind(StrEnum):

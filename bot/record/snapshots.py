@@ -189,6 +189,10 @@ class RunSnapshot:
     """The run on the base that ended ``base_failure``."""
     rerun_refused: bool = False
     """Whether GitHub refused ecos to run it again."""
+    began: Instant = Instant(0)
+    """For a failure: when this attempt started, if GitHub says so."""
+    basis: Instant = Instant(0)
+    """For a failure in a joint run: when all that it was built on was merged; until then ``FOREVER``."""
 
     @property
     def page(self) -> str:

@@ -30,5 +30,4 @@ def test_what_github_warns_of_is_counted(github: Conformance, route: Route) -> N
     assert route.creates == warned
     # edits of texts count for the pacer alone: GitHub does not say that they do not
     edits = said.method == "PATCH" and "/issues/" in said.path
-    merges = said.path.endswith("/merge")  # ecos never does
-    assert creates_content(said) == ((warned and not merges) or edits)
+    assert creates_content(said) == (warned or edits)

@@ -11,11 +11,11 @@ from bot.features.awareness.signal import Concern, Signal
 from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import BASE_FAULTS
-from bot.record.snapshots import RunKind, RunSnapshot
+from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.branches import BRANCHES, based_on
 from bot.state.feature_tables.claims import closers
 from bot.state.feature_tables.repairs import is_agents
-from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
+from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs, needs_person_to_rerun
 from bot.state.model import State
 from bot.text.plain import shortened
 from bot.text.templates import Markdown
@@ -57,7 +57,7 @@ def _find_rule(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
             return Concern.CI_NOT_STARTED
         case Blame.BASE_FAILS if not any(is_agents(base, state) for base in based_on(pull, state)):
             return Concern.BASE_FAILS
-        case Blame.BASE_PASSED if run.rerun_refused or run.kind is not RunKind.WORKFLOW:
+        case Blame.BASE_PASSED | Blame.DEPENDENCY_MERGED if needs_person_to_rerun(run):
             return Concern.RERUN
         case _:
             return None
@@ -76,7 +76,10 @@ def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
         page = run.page
     repository = state.repositories[pull.repo].snapshot.name
     name = audience.words(run.name) if run and run.name else None
+    is_after_merge = run is not None and blame_failure(run) is Blame.DEPENDENCY_MERGED
+    cause = {"after_merge": is_after_merge} if signal.rule is Concern.RERUN else {}
     return {
+        **cause,
         "repository": audience.repository(pull.repo),
         "check": shortened((name or "").strip(), LONGEST_NAME),
         "address": Markdown(f"{audience.pages}/{repository}/{page}"),

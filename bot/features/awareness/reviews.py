@@ -53,4 +53,5 @@ def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
 
 def _waits_for_ci(pull: IssueId, state: State) -> bool:
     """Tell whether a check did not start, or failed because of the base. The cause has a line of its own."""
-    return any(blame_failure(run) is not Blame.WORK for run in failed_runs(pull, state))
+    blames = {blame_failure(run) for run in failed_runs(pull, state)}
+    return bool(blames - {Blame.WORK, Blame.DEPENDENCY_UNMERGED})

@@ -11,6 +11,8 @@ _FAILURES = {
     Blame.BASE_FAILS: "failed as on the base",
     Blame.BASE_FIXED: "failed as on the base, which was fixed since,",
     Blame.BASE_PASSED: "failed as on the base, where it has passed since,",
+    Blame.DEPENDENCY_UNMERGED: "failed while a dependency was unmerged",
+    Blame.DEPENDENCY_MERGED: "failed before a dependency was merged",
 }
 
 

@@ -1,4 +1,4 @@
-"""Runs the workflow of an agent's pull request again, if it never started or its base has passed since.
+"""Runs the workflow of an agent's pull request again, if it never started, or its base or dependency is there now.
 
 https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-workflow-run
 """
@@ -27,6 +27,9 @@ from bot.state.model import State
 from bot.state.pending import Pending
 from bot.vocabulary import Index, Instant, IssueId
 
+AFTER_MERGE = 3_000
+"""Milliseconds. GitHub's times are whole seconds, and the new attempt must be seen to begin after the merge."""
+
 
 @kind("rerun-due")
 class RerunDue(FeatureInbound):
@@ -52,8 +55,12 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
     if not is_agents(pull, state) or not adopted(pull.repo, state):
         return planned
     for run in failed_runs(pull, state):
-        needs_rerun = blame_failure(run) in (Blame.NOT_STARTED, Blame.BASE_PASSED)
-        if needs_rerun and run.kind is RunKind.WORKFLOW:
+        if run.kind is not RunKind.WORKFLOW:
+            continue
+        blame = blame_failure(run)
+        if blame is Blame.DEPENDENCY_MERGED:
+            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.basis + AFTER_MERGE)
+        elif blame in (Blame.NOT_STARTED, Blame.BASE_PASSED):
             # With these waits, the 50 attempts that GitHub allows last for the 30 days in which it allows them.
             wait = run.attempt**2 * MINUTE
             planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + wait)

@@ -24,6 +24,8 @@ from bot.record.inbound import (
 from bot.record.kind import kind
 from bot.state import keys
 from bot.state.feature_tables.branches import based_on
+from bot.state.feature_tables.claims import closed_by
+from bot.state.feature_tables.joint_runs import MEMBERS, find_time_of_basis, list_needed_pulls
 from bot.state.feature_tables.runs import RUNS, RunObserved, home
 from bot.state.fold.facts import Fold
 from bot.state.model import State
@@ -111,7 +113,9 @@ def update_results(pull: IssueId, state: State) -> tuple[Fact, ...]:
             if run.commit == head and _is_newer(run, runs.values()):
                 runs[_line(run)] = _adapt_to_pull(run, pull, state)
     base_runs = list_base_runs(pull, state)
-    compared = (compare_with_base(run, base_runs) for run in runs.values())
+    compared = (
+        compare_with_base(_note_basis(run, pull, state), base_runs) for run in runs.values()
+    )
     return (*facts, *(RunObserved(pull, run) for run in compared if run not in stored))
 
 
@@ -119,7 +123,12 @@ def _adapt_to_pull(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot
     """Compare a run that is new for ``pull`` with its base. So far it was compared with the default branch."""
     if has_side_base(pull, state):
         run = replace(run, base_failure=None, base_fix=None)
-    return compare_with_base(run, list_base_runs(pull, state))
+    return compare_with_base(_note_basis(run, pull, state), list_base_runs(pull, state))
+
+
+def _note_basis(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:
+    """Note in a failure when the pull requests were merged that ``pull`` was built on."""
+    return replace(run, basis=find_time_of_basis(pull, state)) if run.failed else run
 
 
 def _is_newer(run: RunSnapshot, known: Iterable[RunSnapshot]) -> bool:
@@ -166,6 +175,9 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
             read += home(pull.repo), *twins, *based_on(pull, state)
         case _:
             pass
+    for pull in filter(None, (lane_of(inbound), *read)) if MEMBERS.of(state) else ():
+        if needed := list_needed_pulls(pull, state):
+            read += *needed, *closed_by(pull, state)
     return map(keys.item_key, read)
 
 

@@ -8,6 +8,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
+from bot.state.feature_tables.joint_runs import MEMBERS
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.runs import RUNS, failed_runs
 from bot.state.model import State
@@ -35,6 +36,7 @@ class ResultWatcher(FeatureWorker):
         context = self._context
         changed = context.watch(RUNS.of)
         context.watch(REPAIRS.of, changed)
+        context.watch(MEMBERS.of, changed)
         context.watch(lambda state: state.heads, changed)
         context.watch(lambda _: context.upgrading, changed)
         while True:

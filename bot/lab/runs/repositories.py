@@ -59,13 +59,13 @@ class Repositories:
         return self.run(repo, "fast-import", "--quiet", "--force", given=stream).decode().strip()
 
     def merge(
-        self, repo: RepoId, base: str, head: str, by: Signature, *, squash: bool
+        self, repo: RepoId, base: str, head: str, by: Signature, parents: tuple[str, ...]
     ) -> str | None:
         tree = self._merged_tree(repo, base, head)
         if tree is None:
             return None
-        parents = f"tree {tree}\nparent {base}\n" + ("" if squash else f"parent {head}\n")
-        text = f"{parents}author {_identity(by)}\ncommitter {_identity(by)}\n\n{by.message}\n"
+        header = f"tree {tree}\n" + "".join(f"parent {parent}\n" for parent in parents)
+        text = f"{header}author {_identity(by)}\ncommitter {_identity(by)}\n\n{by.message}\n"
         data = b"commit %d\0%b" % (len(text.encode()), text.encode())
         sha = hashlib.sha1(data, usedforsecurity=False).hexdigest()
         self._write(repo, f"objects/{sha[:2]}/{sha[2:]}", zlib.compress(data))

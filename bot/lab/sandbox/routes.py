@@ -208,7 +208,8 @@ ROUTES = (
     ),
     Route("GET", _R + "/commits/{ref}/statuses", statuses.list_of_commit, _STATUSES),
     Route("GET", _R + "/commits/{ref}/status", statuses.show_combined, _STATUSES),
-    Route("GET", _P, issues.show_pull, _PULLS),
+    Route("GET", _P, pulls.show, _PULLS),
+    Route("GET", _P + "/merge", pulls.show_whether_merged, _PULLS),
     Route(
         "PUT", _P + "/merge", pulls.merge, _FILES_WRITE, creates=True, act=acts.MergePull,
         takes="commit_message commit_title merge_method sha",

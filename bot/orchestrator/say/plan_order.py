@@ -53,7 +53,7 @@ def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
     Their own dependencies are always included.
     """
     work = audience.work
-    onward = _later if is_pull(item, audience) else _below
+    onward = _later if is_pull(item, audience) else list_below
     return order_of([item, *reached(item, partial(onward, work=work))], audience)
 
 
@@ -82,7 +82,7 @@ def is_pull(item: IssueId, audience: Audience) -> bool:
     return known is not None and known.kind is ItemKind.PULL_REQUEST
 
 
-def _below(item: IssueId, work: Work) -> Iterator[IssueId]:
+def list_below(item: IssueId, work: Work) -> Iterator[IssueId]:
     """The work of ``item``, the pull requests that its entries cite, and those that close it."""
     yield from (*work.work_of(item), *work.near(item).closed_by)
     cited = (one for entry in work.entries(item) for one in entry.cites)

@@ -17,11 +17,13 @@ class Stage(StrEnum):
     NEW_COMMIT = "new-commit"
     RETARGETED = "retargeted"
     CLOSED = "closed"
+    DRAFT = "draft"
     CONFLICT = "conflict"
     CHECKS_FAILED = "checks-failed"
     BEHIND = "behind"
     PROTECTED = "protected"
     NO_RIGHT = "no-right"
+    FORBIDDEN = "forbidden"
     REFUSED = "refused"
     DEPENDENCY = "dependency"
     CANCELLED = "cancelled"
@@ -31,33 +33,45 @@ class Stage(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class PinnedPull:
-    """A pull request with the ``head`` commit and the name of the ``base`` branch that the person could see."""
+    """A pull request with the ``head`` commit and the name of the ``base`` branch that the person could see.
+
+    ``ready_at``: when ecos marked it as ready for review, if it was a draft.
+    """
 
     pull: IssueId
     head: str
     base: str
     stage: Stage = Stage.WAITING
+    ready_at: Instant = Instant(0)
 
 
 @dataclass(frozen=True, slots=True)
 class MergeRequest:
-    """``by`` wrote it ``at`` that time. ``pulls`` are in merge order. ``despite_checks``: failed checks do not stop it."""
+    """``by`` wrote it ``at`` that time. ``pulls`` are in merge order.
+
+    ``despite_checks``: neither a failed check nor the lack of checks stops it.
+    """
 
     by: Actor
     at: Instant
     pulls: tuple[PinnedPull, ...]
     despite_checks: bool = False
+    is_reported: bool = False
 
     @property
     def waiting(self) -> tuple[PinnedPull, ...]:
         return tuple(pinned for pinned in self.pulls if pinned.stage is Stage.WAITING)
 
 
-MERGE_REQUESTS = FeatureTable("merge-requests", IssueId, MergeRequest)
+MERGE_REQUESTS = FeatureTable("merge-requests", IssueId, MergeRequest, whole=True)
 """The last request for each plan or pull request."""
 
 
-def is_held_for_merge(pull: IssueId, state: State) -> bool:
-    """Tell whether a request waits to merge ``pull``. A push would end that request."""
+def list_held_pulls(state: State) -> set[IssueId]:
+    """List the pull requests that a request waits to merge. A push to one would end that."""
     requests = MERGE_REQUESTS.of(state).values()
-    return any(pinned.pull == pull for request in requests for pinned in request.waiting)
+    return {pinned.pull for request in requests for pinned in request.waiting}
+
+
+def is_held_for_merge(pull: IssueId, state: State) -> bool:
+    return pull in list_held_pulls(state)

@@ -6,7 +6,7 @@ from bot.record.kind import Fact, kind
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import IssueId, RepoId
+from bot.vocabulary import FOREVER, IssueId, RepoId
 
 RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
 """Pull request → the newest run of each workflow, check and status on its newest commit, sorted.
@@ -27,6 +27,10 @@ class Blame(Enum):
     """It failed on the base too, which has a newer commit that does not."""
     BASE_PASSED = auto()
     """It failed on the base too, and has passed there since on the same commit."""
+    DEPENDENCY_UNMERGED = auto()
+    """It was built on a pull request of its joint run that CI cannot see yet."""
+    DEPENDENCY_MERGED = auto()
+    """It began before that pull request was merged."""
 
 
 @kind("run-observed")
@@ -64,10 +68,19 @@ def is_green(pull: IssueId, state: State) -> bool:
     return bool(head_runs(pull, state)) and not failed_runs(pull, state)
 
 
+def needs_person_to_rerun(run: RunSnapshot) -> bool:
+    """Whether ecos cannot start ``run`` again: it lacks the right, or it is no workflow of GitHub Actions."""
+    return run.rerun_refused or run.kind is not RunKind.WORKFLOW
+
+
 def blame_failure(run: RunSnapshot) -> Blame:
     """Decide why the failed ``run`` of a pull request failed. No other code decides that."""
     if not run.started:
         return Blame.NOT_STARTED
+    if run.basis == FOREVER:
+        return Blame.DEPENDENCY_UNMERGED
+    if run.basis and (run.began or run.at) <= run.basis:
+        return Blame.DEPENDENCY_MERGED
     failure, fix = run.base_failure, run.base_fix
     if failure is None:
         return Blame.WORK

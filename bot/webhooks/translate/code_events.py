@@ -23,7 +23,7 @@ from bot.record.policy import PATHS
 from bot.record.snapshots import RunKind
 from bot.record.text import Place
 from bot.text.plan.paths import is_plan_path
-from bot.vocabulary import IssueId
+from bot.vocabulary import Instant, IssueId
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
 
@@ -40,6 +40,7 @@ class Run(Shape):
     head_sha: Sha
     updated_at: datetime
     run_attempt: Id = 1
+    run_started_at: datetime | None = None
     event: str = ""
     conclusion: str | None = None
     head_branch: str | None = None
@@ -76,6 +77,7 @@ def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound |
             instant(run.updated_at),
             collector.lay_aside(name, Place(repository.id)) if failed and name else None,
             RunKind.GATE if is_gate(name) else RunKind.WORKFLOW,
+            began=instant(run.run_started_at) if failed and run.run_started_at else Instant(0),
         ),
         tuple(
             one.number
@@ -112,6 +114,7 @@ class CheckRun(Checked):
     id: Id | None = None
     name: str = ""
     conclusion: str | None = None
+    started_at: datetime | None = None
     completed_at: datetime | None = None
     app: CiApp | None = None
     check_suite: Suite | None = None
@@ -183,7 +186,8 @@ def _check_ended(collector: TextCollector, event: CheckRunEvent) -> Inbound | No
     )
     at = instant(check.completed_at)
     run = RunSnapshot(check.id, 0, check.id, 1, check.head_sha, on_default, False, failed, at)
-    return _reported(collector, event, replace(run, kind=RunKind.CHECK), check.name)
+    began = instant(check.started_at) if failed and check.started_at else Instant(0)
+    return _reported(collector, event, replace(run, kind=RunKind.CHECK, began=began), check.name)
 
 
 def _status_set(collector: TextCollector, event: StatusEvent) -> Inbound | None:

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
@@ -32,6 +32,16 @@ from bot.vocabulary import Instant, IssueId, ItemKind, RepoId, RepoName, UserId
 
 _KEYWORD = r"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):?[ \t]+"
 _REPO = r"([\w-]+/[\w.-]+)"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeOptions:
+    """``title`` and ``message`` replace GitHub's own. ``passes_rules``: required checks do not bind who merges."""
+
+    method: str
+    title: str | None = None
+    message: str | None = None
+    passes_rules: bool = False
 
 
 def close_named(store: Store, stamp: Stamp, pull: Issue) -> tuple[Store, tuple[Happening, ...]]:
@@ -149,12 +159,13 @@ def rebase(store: Store, by: By, item: Issue, now: Instant, files: Files) -> Cha
     )
 
 
-def merge_pull(store: Store, by: By, item: Issue, now: Instant, *, squash: bool = False) -> Change:
-    """The base gets what the pull request changes, in one commit."""
+def merge_pull(store: Store, by: By, item: Issue, now: Instant, options: MergeOptions) -> Change:
+    """The base gets what the pull request changes."""
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:
         raise invalid("PullRequest", "state")
-    check_mergeable(store, branch_of(item))
-    made = _merge_commit(store, Stamp(by.user, now), item, squash=squash)
+    check_mergeable(store, branch_of(item), passes_rules=options.passes_rules)
+    *replayed, made = _make_commits(store, Stamp(by.user, now), item, options)
+    store = replace(store, commits=store.commits.update({each.sha: each for each in replayed}))
     store, happenings = merged(store, made.author, item, made)
     login = store.users[by.user].login
     effect = Effect("issue-merged", item.id, item.at.repo, item.at.number, "", login)
@@ -169,23 +180,42 @@ def _name_squash(store: Store, item: Issue) -> str:
     return f"{subject if len(commits) == 1 else item.title} (#{item.at.number})"
 
 
-def _merge_commit(store: Store, stamp: Stamp, item: Issue, *, squash: bool) -> Commit:
-    """Raises Refusal(405) if real git finds a conflict."""
-    repo, branch, message = item.at.repo, branch_of(item), f"Merge pull request #{item.at.number}"
-    if squash:
-        message = _name_squash(store, item)
-    into, parent = branch.into, tip_of(store, Ref(repo, branch.into))
-    if store.git is None or parent is None:
-        draft = Draft(repo, parent, into, f"{parent}/{into}", brought(store, item), message)
-        return commit(store, stamp, draft)[1]
-    signed = Signature(store.users[stamp.by].login, stamp.at, message)
-    sha = store.git.merge(repo, parent, branch.head, signed, squash=squash)
-    if sha is None:
-        raise Refusal(405, "Pull Request has merge conflicts")
-    files = store.git.files(repo, sha)
-    return Commit(
-        sha, parent, repo, into, files, message, stamp, merges=None if squash else branch.head
-    )
+def _write_message(store: Store, item: Issue, options: MergeOptions) -> str:
+    is_squash = options.method == "squash"
+    usual = _name_squash(store, item) if is_squash else f"Merge pull request #{item.at.number}"
+    return f"{options.title or usual}\n\n{options.message or ''}".strip()
+
+
+def _make_commits(store: Store, stamp: Stamp, item: Issue, options: MergeOptions) -> list[Commit]:
+    """Make the new commits of the base, oldest first; without real git always one. Raises Refusal(405)."""
+    repo, branch, message = item.at.repo, branch_of(item), _write_message(store, item, options)
+    into, base = branch.into, tip_of(store, Ref(repo, branch.into))
+    if store.git is None or base is None:
+        draft = Draft(repo, base, into, f"{base}/{into}", brought(store, item), message)
+        return [commit(store, stamp, draft)[1]]
+    is_rebase = options.method == "rebase"
+    messages = _list_to_replay(store, branch.head, base) if is_rebase else {branch.head: message}
+    second_parent = branch.head if options.method == "merge" else None
+    made, parent = [], base
+    for head, words in messages.items():
+        signed = Signature(store.users[stamp.by].login, stamp.at, words)
+        parents = (parent, second_parent) if second_parent else (parent,)
+        sha = store.git.merge(repo, base, head, signed, parents)
+        if sha is None:
+            raise Refusal(405, "Pull Request has merge conflicts")
+        files = store.git.files(repo, sha)
+        made.append(Commit(sha, parent, repo, into, files, words, stamp, merges=second_parent))
+        parent = sha
+    return made
+
+
+def _list_to_replay(store: Store, head: str, base: str) -> dict[str, str]:
+    """List the messages of the commits that ``base`` lacks, by id, oldest first. Raises Refusal(405)."""
+    lacking = ancestry(store, head) - ancestry(store, base)
+    if not lacking or any(store.commits[sha].merges for sha in lacking):
+        raise Refusal(405, "This branch can't be rebased")
+    oldest_first = sorted(lacking, key=lambda sha: len(ancestry(store, sha)))
+    return {sha: store.commits[sha].message for sha in oldest_first}
 
 
 def merged(

@@ -39,6 +39,8 @@ def _event(happening: Happening, item: Json | None, made: Stamp, id_: int) -> Is
         return IssueEvent(id_, on, "transferred", made)
     if action == "edited" and (title := payload.get("changes", {}).get("title")):
         return IssueEvent(id_, on, "renamed", made, titles=(title["from"], item["title"]))
+    if action == "edited" and "base" in payload.get("changes", ()):
+        return IssueEvent(id_, on, "base_ref_changed", made)
     if action not in _LISTED:
         return None
     label, assignee = payload.get("label", {}), payload.get("assignee", {})

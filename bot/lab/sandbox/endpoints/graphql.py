@@ -1,4 +1,4 @@
-"""Of GitHub's GraphQL API, only ``minimizeComment``, editors, threads and files. Its errors have the status 200."""
+"""Of GitHub's GraphQL API, only two mutations, editors, threads and files. Its errors have the status 200."""
 
 import re
 from base64 import urlsafe_b64decode
@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed, reaches
 from bot.lab.sandbox.caller import AsInstallation
+from bot.lab.sandbox.changes.code import mark_ready
 from bot.lab.sandbox.changes.comments import minimize_comment
 from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.records import Comment, Issue
@@ -19,6 +20,9 @@ from bot.vocabulary import ItemKind, Permission, RepoName
 _MINIMIZE = re.compile(
     r"mutation\(\$id:ID!\)\{minimizeComment\(input:\{subjectId:\$id,classifier:OUTDATED\}\)"
     r"\{clientMutationId\}\}"
+)
+_MARK_READY = (
+    "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
 )
 _EDITORS = (
     "query($ids:[ID!]!){nodes(ids:$ids){id...onComment{bodylastEditedAteditor{"
@@ -47,12 +51,15 @@ def answer(call: Call) -> Outcome:
         return Outcome(200, {"data": {"nodes": [_text(call, node) for node in variables["ids"]]}})
     if query == _THREADS and isinstance(variables, dict):
         return Outcome(200, {"data": {"node": _threads(call, variables["id"])}})
+    if query == _MARK_READY and isinstance(variables, dict):
+        return _mark_ready(call, variables["id"])
     if _FILES.fullmatch(query) and isinstance(variables, dict):
         return _show_files(call, variables)
     if not _MINIMIZE.fullmatch(query) or not isinstance(variables, dict):
         raise Refusal(
             422,
-            "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, editors, threads and files",
+            "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, "
+            "markPullRequestReadyForReview, editors, threads and files",
         )
     store, node = call.store, variables.get("id")
     one = next((one for one in store.comments.values() if node_id("IC", one.id) == node), None)
@@ -62,6 +69,22 @@ def answer(call: Call) -> Outcome:
         return _error("FORBIDDEN", "Resource not accessible by integration")
     done = {"data": {"minimizeComment": {"clientMutationId": None}}}
     return changed(minimize_comment(store, call.by, one), 200, done)
+
+
+def _mark_ready(call: Call, node: str) -> Outcome:
+    """An App needs to write both pull requests and contents."""
+    field, pull = "markPullRequestReadyForReview", _node(call, node)
+    if not isinstance(pull, Issue) or pull.branch is None:
+        return _error("NOT_FOUND", "Could not resolve to a node with this global id", field)
+    may_write = _may(replace(call, found=call.store.repositories[pull.at.repo]), pull.kind)
+    if isinstance(call.caller, AsInstallation):
+        may_write = may_write and call.caller.token.permissions.get("contents") == "write"
+    if not may_write:
+        return _error("FORBIDDEN", "Resource not accessible by integration", field)
+    done = {"data": {field: {"clientMutationId": None}}}
+    if not (pull.open and pull.branch.draft):
+        return Outcome(200, done)
+    return changed(mark_ready(call.store, call.by, pull, call.now), 200, done)
 
 
 def _show_files(call: Call, variables: dict[str, str]) -> Outcome:

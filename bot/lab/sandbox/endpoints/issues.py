@@ -62,10 +62,6 @@ def show_issue(call: Call) -> Outcome:
     return Outcome(200, shape(call.store, item) | closer(call.store, item))
 
 
-def show_pull(call: Call) -> Outcome:
-    return Outcome(200, pull_request(call.store, pull_at(call)))
-
-
 def pull_at(call: Call) -> Issue:
     """The pull request of the path."""
     item = call.issue()

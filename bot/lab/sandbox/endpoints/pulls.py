@@ -1,14 +1,17 @@
 """What pull requests have besides what issues have: files, commits, and rules for merging."""
 
 from bot.lab.sandbox.call import Call, Outcome, changed
-from bot.lab.sandbox.changes.code import merge_pull
+from bot.lab.sandbox.caller import AsUser
+from bot.lab.sandbox.changes.code import MergeOptions, merge_pull
 from bot.lab.sandbox.endpoints.issues import pull_at
-from bot.lab.sandbox.model.commits import found
-from bot.lab.sandbox.model.merging import check_plan
-from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.commits import found, tip_of
+from bot.lab.sandbox.model.merging import check_plan, conflicts, has_just_moved
+from bot.lab.sandbox.model.records import MERGE_METHODS, Ref
+from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.diff import list_changed_files
-from bot.lab.sandbox.shapes.pull import branch_of, listed_pull
+from bot.lab.sandbox.shapes.pull import branch_of, listed_pull, pull_request
+from bot.vocabulary import Permission
 
 
 def list_files(call: Call) -> Outcome:
@@ -17,16 +20,47 @@ def list_files(call: Call) -> Outcome:
     return paged(call, files, lambda file: file)
 
 
+def show(call: Call) -> Outcome:
+    """Right after a push to its branch or its base, GitHub does not know yet whether it can be merged."""
+    store, pull = call.store, pull_at(call)
+    shown, branch = pull_request(store, pull), branch_of(pull)
+    tips = branch.head, tip_of(store, Ref(pull.at.repo, branch.into))
+    if pull.open and any(has_just_moved(store, sha, call.now) for sha in tips):
+        shown |= {"mergeable": None, "mergeable_state": "unknown"}
+    return Outcome(200, shown)
+
+
+def show_whether_merged(call: Call) -> Outcome:
+    if pull_at(call).merged_at is None:
+        raise not_found()
+    return Outcome(204)
+
+
 def merge(call: Call) -> Outcome:
-    """Every method makes one commit here. 409 if the newest commit is not the one that the caller means."""
-    pull = pull_at(call)
-    wanted = call.body.get("sha")
+    """409 if the newest commit is not the one that the caller means. Of the 405s, a retry cures only one."""
+    store, pull = call.store, pull_at(call)
+    branch, method = branch_of(pull), call.body.get("merge_method", "merge")
+    if method not in MERGE_METHODS:
+        raise invalid("PullRequest", "merge_method")
     if not pull.open:
         raise Refusal(405, "Pull Request is not mergeable")
-    if wanted is not None and wanted != branch_of(pull).head:
+    if call.body.get("sha") not in (None, branch.head):
         raise Refusal(409, "Head branch was modified. Review and try the merge again.")
-    squash = call.body.get("merge_method") == "squash"
-    made = merge_pull(call.store, call.by, pull, call.now, squash=squash)
+    if method not in call.repo.merge_methods:
+        raise Refusal(405, f"The method {method} is not allowed on this repository.")
+    base = tip_of(store, Ref(pull.at.repo, branch.into))
+    if base != branch.base and has_just_moved(store, base, call.now):
+        raise Refusal(405, "Base branch was modified. Review and try the merge again.")
+    if conflicts(store, branch):
+        raise Refusal(405, "Pull Request has merge conflicts")
+    is_admin = isinstance(call.caller, AsUser) and call.covers(Permission.ADMIN)
+    options = MergeOptions(
+        method,
+        call.body.get("commit_title"),
+        call.body.get("commit_message"),
+        passes_rules=is_admin and call.repo.admins_pass,
+    )
+    made = merge_pull(store, call.by, pull, call.now, options)
     sha = branch_of(made.store.issues[pull.at]).merged
     return changed(
         made, 200, {"sha": sha, "merged": True, "message": "Pull Request successfully merged"}

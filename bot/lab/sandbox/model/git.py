@@ -25,9 +25,9 @@ class Git(Protocol):
         """The id of a commit that changes these files."""
 
     def merge(
-        self, repo: RepoId, base: str, head: str, by: Signature, *, squash: bool
+        self, repo: RepoId, base: str, head: str, by: Signature, parents: tuple[str, ...]
     ) -> str | None:
-        """The id of a merge commit; ``None`` if there are conflicts. A squash has only ``base`` as its parent."""
+        """The id of a commit with ``parents`` whose files are the merge of both; ``None`` if there are conflicts."""
 
     def conflicts(self, repo: RepoId, base: str, head: str) -> bool: ...
 

@@ -8,9 +8,11 @@ from bot.lab.sandbox.model.commits import changes, tip_of
 from bot.lab.sandbox.model.records import Branch, Ref
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
-from bot.vocabulary import RepoId, Visibility
+from bot.vocabulary import Instant, RepoId, Visibility
 
 PASSED = ("success", "neutral", "skipped")
+TRIAL_MERGE = 500
+"""Milliseconds that GitHub takes to find out whether a pull request can be merged."""
 Why = Literal["expected", "in progress", "failing"]
 _WHY: dict[str, Why | None] = {
     "success": None,
@@ -82,10 +84,34 @@ def conflicts(store: Store, branch: Branch) -> bool:
     return bool(both and both & changes(store, tip, branch.head).keys())
 
 
-def check_mergeable(store: Store, branch: Branch) -> None:
+def is_behind(store: Store, branch: Branch) -> bool:
+    """Whether a rule wants the branch to have the newest commit of its base, and it does not."""
+    repo = store.repositories[branch.ref.repo]
+    is_bound = repo.is_strict and has_rules(store, repo.id) and branch.into == repo.default_branch
+    return is_bound and tip_of(store, Ref(repo.id, branch.into)) not in (None, branch.base)
+
+
+def is_unstable(store: Store, branch: Branch) -> bool:
+    """Whether the newest run of a check, or the newest status of a context, has not passed."""
+    runs = {run.name: _why(run) for run in store.checks_of(branch.head)}
+    statuses = [_WHY[status.state] for status in store.statuses_of(branch.head)]
+    return any(runs.values()) or any(statuses)
+
+
+def has_just_moved(store: Store, sha: str | None, now: Instant) -> bool:
+    """Whether this head or base is so new that GitHub has not tried the merge with it yet."""
+    commit = store.commits.get(sha or "")
+    return commit is not None and 0 <= now - commit.author.at < TRIAL_MERGE
+
+
+def check_mergeable(store: Store, branch: Branch, *, passes_rules: bool = False) -> None:
     """Raises Refusal(405) in GitHub's words."""
     if branch.draft:
         raise Refusal(405, "Pull Request is still a draft")
+    if passes_rules:
+        return
+    if is_behind(store, branch):
+        raise Refusal(405, "Head branch is out of date")
     lacking = missing_on(store, branch)
     if lacking:
         rules = "\n\n".join(f'Required status check "{one.check}" is {one.why}.' for one in lacking)

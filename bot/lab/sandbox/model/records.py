@@ -26,6 +26,7 @@ VERDICTS = ("commented", "approved", "changes_requested")
 Access = Literal["read", "write", "admin"]
 Permissions = Mapping[str, Access]
 
+MERGE_METHODS = ("merge", "squash", "rebase")
 MAIN = "main"
 """The default branch of a repository, unless its story names another."""
 BODY_LIMIT = 65_536
@@ -53,6 +54,10 @@ class User:
 
 @dataclass(frozen=True, slots=True)
 class Repository:
+    """``is_strict``: a pull request must be up to date with the default branch. ``admins_pass``: its rules do not
+    bind administrators, as is the default for branch protection.
+    """
+
     id: RepoId
     owner: UserId
     name: str
@@ -64,6 +69,9 @@ class Repository:
     description: str | None = None
     default_branch: str = MAIN
     has_issues: bool = True
+    merge_methods: tuple[str, ...] = MERGE_METHODS
+    is_strict: bool = False
+    admins_pass: bool = False
 
 
 @dataclass(frozen=True, slots=True)

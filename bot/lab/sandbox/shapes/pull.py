@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from bot.errors import BrokenInvariant
 from bot.lab.sandbox.model.commits import changes
-from bot.lab.sandbox.model.merging import conflicts, missing_on
+from bot.lab.sandbox.model.merging import conflicts, is_behind, is_unstable, missing_on
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store
@@ -130,7 +130,11 @@ def _merge_state(store: Store, one: Issue) -> str:
         return "dirty"
     if branch_of(one).draft:
         return "draft"
-    return "blocked" if missing_on(store, branch_of(one)) else "clean"
+    if is_behind(store, branch_of(one)):
+        return "behind"
+    if missing_on(store, branch_of(one)):
+        return "blocked"
+    return "unstable" if is_unstable(store, branch_of(one)) else "clean"
 
 
 def listed_pull(store: Store, one: Issue) -> Json:

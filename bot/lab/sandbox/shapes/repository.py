@@ -105,7 +105,13 @@ def repository(store: Store, repo: Repository) -> Json:
 
 def full_repository(store: Store, repo: Repository) -> Json:
     """``full-repository``, for a single repository that is requested by name."""
-    return repository(store, repo) | {"subscribers_count": 0, "network_count": 0}
+    return repository(store, repo) | {
+        "subscribers_count": 0,
+        "network_count": 0,
+        "allow_merge_commit": "merge" in repo.merge_methods,
+        "allow_squash_merge": "squash" in repo.merge_methods,
+        "allow_rebase_merge": "rebase" in repo.merge_methods,
+    }
 
 
 def brief_repository(store: Store, repo: Repository) -> Json:

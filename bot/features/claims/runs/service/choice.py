@@ -10,6 +10,7 @@ from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.joining import Wait, map_needed_repositories, opens_pull
 from bot.features.claims.runs.limits import Budget, Obstacle, bookings, budget_of
 from bot.features.claims.runs.service.joint_choice import JointChoice, suppose_choice
+from bot.features.claims.runs.service.merge_hold import would_push_to_held_pull
 from bot.features.claims.runs.service.units import settings_of
 from bot.features.claims.tools.backlog import Backlog
 from bot.features.claims.tools.repairs import repairable
@@ -38,6 +39,7 @@ ADVICE = {
     "no-skill": "in need of other skills",
     "stopped": "stopped (`/ecos release` ends that)",
     "elsewhere": "with a pull request in another repository",
+    "merging": "with a pull request that waits to be merged",
     "running": "still running",
     "joint": "in a plan that runs together, which needs a newer runner",
     "later-tests": "to be tested again once the other issues have joined",
@@ -167,6 +169,8 @@ class Choice:
             return "stopped"
         if item in self._running:
             return "running"
+        if would_push_to_held_pull(item, self._backlog.work(self._caller)):
+            return "merging"
         if turn and (pull := repairable(self._caller, item)) and pull.repo != item.repo:
             return "elsewhere"
         if self._backlog.screening.is_unvouched(self._caller, item, trust_agents=False):

@@ -19,6 +19,7 @@ from bot.features.claims.runs.facts import BaseCalled, BeatCalled, EndCalled, Li
 from bot.features.claims.runs.joining import find_closed_pull
 from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service import listing, requesting
+from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE, would_push_to_held_pull
 from bot.features.claims.runs.service.pulls import branch_of
 from bot.features.claims.runs.service.reports import Report, Reports
 from bot.features.claims.runs.service.siblings import list_siblings
@@ -167,6 +168,7 @@ class RunService:
         booking = rules.reported(call, booking, caller.state, caller.ports.now())
         seconds = left(booking.most_time, booking.time, 1000)
         dollars = left(booking.most_cost, booking.cost, DOLLAR)
+        overtaken = overtaken or _stop_for_merge(caller, booking)
         stop, message = _interruption(caller, booking) or overtaken or changed or (None, "")
         if stop is None and 0 in (seconds, dollars):
             stop, message = Ending.LIMIT, f"its {'time' if seconds == 0 else 'money'} is used up"
@@ -183,7 +185,7 @@ class RunService:
             message=message,
             seconds_left=seconds,
             dollars_left=dollars,
-            stale=staleness.message if staleness and not staleness.is_lasting else "",
+            stale=_explain_wait(caller, booking, staleness),
         )
 
     async def _overtaken(self, caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
@@ -372,3 +374,18 @@ def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None
     if budget_of(caller.holder.agent, state, caller.ports.now()).pause == Pause():
         return Ending.STOPPED, "the profile is paused"
     return None
+
+
+def _stop_for_merge(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
+    """Stop an attempt whose pull request waits to be merged. One in a joint run waits instead."""
+    is_joint = booking.item in MEMBERS.of(caller.state)
+    if is_joint or not would_push_to_held_pull(booking.item, caller.work()):
+        return None
+    return Ending.STOPPED, WAITS_TO_MERGE
+
+
+def _explain_wait(caller: Caller, booking: Booking, staleness: Staleness | None) -> str:
+    """Say why the attempt must publish nothing for now; empty if it may."""
+    if staleness and not staleness.is_lasting:
+        return staleness.message
+    return WAITS_TO_MERGE if would_push_to_held_pull(booking.item, caller.work()) else ""

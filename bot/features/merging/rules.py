@@ -1,0 +1,76 @@
+"""Decides the calls of the terminal and the dashboard, and the steps of a request. Pure."""
+
+from collections.abc import Iterator
+
+from bot.features.merging.facts import (
+    MergeCalled,
+    MergeEnded,
+    MergeReportDue,
+    MergeReported,
+    MergeRequested,
+    MergeStepDue,
+    find_pinned,
+)
+from bot.features.merging.texts import MergeFinished
+from bot.features.merging.write import MergePull
+from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.reply_limit import replying
+from bot.orchestrator.inputs.situation import Situation
+from bot.record.fact import OperatorAnswered
+from bot.record.inbound import Inbound
+from bot.state.feature_tables.merges import MERGE_REQUESTS, Stage
+from bot.state.keys import item_key
+from bot.state.model import State
+from bot.vocabulary import IssueId
+
+
+def list_cancellations(item: IssueId, state: State) -> tuple[MergeEnded, ...]:
+    """List the facts that cancel the request for ``item``, and take ``item`` out of those for plans."""
+    return tuple(
+        MergeEnded(asked, pinned.pull, Stage.CANCELLED)
+        for asked, request in sorted(MERGE_REQUESTS.of(state).items())
+        for pinned in request.waiting
+        if item in (asked, pinned.pull)
+    )
+
+
+def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
+    match inbound:
+        case MergeCalled(item, request) if request is not None:
+            return Decision((MergeRequested(item, request), OperatorAnswered(())))
+        case MergeCalled(item):
+            return Decision((*list_cancellations(item, situation.known), OperatorAnswered(())))
+        case MergeStepDue():
+            return _decide_step(inbound, situation.known)
+        case MergeReportDue(item):
+            return _decide_report(item, situation)
+        case _:
+            return NOTHING
+
+
+def _decide_step(due: MergeStepDue, state: State) -> Decision:
+    pinned = find_pinned(due.item, due.at, due.pull, state)
+    if pinned is None or pinned.stage is not Stage.WAITING:
+        return NOTHING
+    if due.stage is Stage.WAITING:
+        return Decision((), (MergePull(due.pull, due.item, due.at, due.is_draft),))
+    return Decision((MergeEnded(due.item, due.pull, due.stage),))
+
+
+def _decide_report(item: IssueId, situation: Situation) -> Decision:
+    request = MERGE_REQUESTS.of(situation.known).get(item)
+    if request is None or request.waiting or request.is_reported:
+        return NOTHING
+    reported = Decision((MergeReported(item),))
+    if item not in situation.known.items:
+        return reported
+    return reported + replying(item, MergeFinished(item, request.pulls), situation)
+
+
+def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, MergeReportDue):
+        yield item_key(inbound.item)
+
+
+NEEDS = Needs(_list_keys)

@@ -1,0 +1,146 @@
+"""The messages about merging, and the sentences of `ecos why`."""
+
+from collections.abc import Iterable
+from enum import StrEnum
+from typing import ClassVar
+
+from bot.features.merging import facts
+from bot.features.merging.listing import LeftOut
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.wording import listed
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.state.feature_tables.merges import PinnedPull, Stage
+from bot.text.templates import Markdown, Texts
+from bot.vocabulary import IssueId
+
+TEXTS = Texts(__file__)
+
+
+class Refusal(StrEnum):
+    OFF = "off"
+    NO_NEW_COMMENT = "no-new-comment"
+    NO_RIGHT = "no-right"
+    NOTHING = "nothing"
+    CHANGED = "changed"
+
+
+@kind("merge-refused")
+class MergeRefused(Message):
+    """``changed``: the pull requests that may have changed after the comment."""
+
+    failed: ClassVar[bool] = True
+
+    why: Refusal
+    changed: tuple[IssueId, ...] = ()
+    left_out: tuple[LeftOut, ...] = ()
+
+
+@kind("merge-accepted")
+class MergeAccepted(Message):
+    pulls: tuple[PinnedPull, ...]
+    left_out: tuple[LeftOut, ...] = ()
+
+
+@kind("merge-cancelled")
+class MergeCancelled(Message):
+    had_request: bool
+
+
+@kind("merge-finished")
+class MergeFinished(Message):
+    waits: ClassVar[bool] = True
+
+    item: IssueId
+    pulls: tuple[PinnedPull, ...]
+
+
+def _join_rows(head: str, rows: Iterable[str], audience: Audience) -> str:
+    """Return ``head`` above a list; nothing without rows."""
+    lines = listed([f"- {row}" for row in rows], audience)
+    body = "\n".join(lines)
+    return f"{head}\n\n{body}\n\n" if body else ""
+
+
+def _write_left_out(left_out: Iterable[LeftOut], audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    rows = (
+        f"{audience.name(row.pull)} {say.omission(why=row.why.value)}"
+        for row in left_out
+        if audience.readable(row.pull)
+    )
+    return _join_rows(say.left_out(), rows, audience)
+
+
+def _write_refusal(message: MergeRefused, audience: Audience) -> str:
+    names = Markdown(", ").join(map(audience.name, filter(audience.readable, message.changed)))
+    refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
+    return f"{refusal}\n\n{_write_left_out(message.left_out, audience)}".strip()
+
+
+def _write_acceptance(message: MergeAccepted, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    rows = (
+        say.pinned(name=audience.name(pinned.pull), commit=pinned.head[:7], base=pinned.base)
+        for pinned in message.pulls
+        if audience.readable(pinned.pull)
+    )
+    accepted = _join_rows(say.accepted(), rows, audience)
+    return f"{accepted}{_write_left_out(message.left_out, audience)}{say.how_to_cancel()}"
+
+
+def _write_report(message: MergeFinished, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    pulls = [pinned for pinned in message.pulls if audience.readable(pinned.pull)]
+    merged = [audience.name(pinned.pull) for pinned in pulls if pinned.stage is Stage.MERGED]
+    stopped = [
+        f"{audience.name(pinned.pull)} {say.stage(stage=pinned.stage.value)}"
+        for pinned in pulls
+        if pinned.stage is not Stage.MERGED
+    ]
+    report = _join_rows(say.merged(), merged, audience) or f"{say.none_merged()}\n\n"
+    if stopped:
+        report += f"{_join_rows(say.not_merged(), stopped, audience)}{say.how_to_go_on()}"
+    return report.strip()
+
+
+WORDINGS = (
+    MessageRenderer(MergeRefused, _write_refusal),
+    MessageRenderer(MergeAccepted, _write_acceptance),
+    MessageRenderer(MergeFinished, _write_report),
+    MessageRenderer(
+        MergeCancelled,
+        lambda message, audience: TEXTS[audience.language].cancelled(known=message.had_request),
+    ),
+)
+
+
+def _describe_call(call: facts.MergeCalled, log: LogText) -> str:
+    if call.request is None:
+        return f"somebody cancelled the merge of {log.item(call.item)}"
+    return f"{call.request.by.login} asked to merge {log.item(call.item)}"
+
+
+def _describe_request(fact: facts.MergeRequested, log: LogText) -> str:
+    pulls = (f"{log.item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls)
+    return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
+
+
+SENTENCES = (
+    LogDescription(facts.MergeCalled, _describe_call),
+    LogDescription(facts.MergeRequested, _describe_request),
+    LogDescription(
+        facts.MergeStepDue, lambda due, log: f"the merge of {log.item(due.pull)} has a next step"
+    ),
+    LogDescription(
+        facts.MergeEnded,
+        lambda fact, log: f"the merge of {log.item(fact.pull)} has ended: {fact.stage}",
+    ),
+    LogDescription(
+        facts.MergeReportDue, lambda due, log: f"nothing of {log.item(due.item)} waits to merge"
+    ),
+    LogDescription(
+        facts.MergeReported, lambda fact, log: f"the merge of {log.item(fact.item)} is reported"
+    ),
+)

@@ -1,0 +1,168 @@
+"""Decides what is next for one pull request of a request, from what GitHub shows now. Its coroutines raise Outage."""
+
+from enum import Enum, auto
+
+from bot.features.merging.dependencies import ask_gate, list_finished, list_obstacles
+from bot.features.merging.facts import LASTS
+from bot.features.merging.reading import MergeablePull, RemoteRepository, find_remote
+from bot.features.merging.results import Results, are_checks_usual, fetch_results
+from bot.frozen import dataclass
+from bot.github.objects import instant
+from bot.github.pulls import Send
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.findings import findings
+from bot.state.feature_tables.joint_runs import find_time_of_basis
+from bot.state.feature_tables.merges import MergeRequest, PinnedPull, Stage
+from bot.vocabulary import Duration, Instant, IssueId
+
+CHECKS_START = Duration(15_000)
+"""The time that checks get to appear, after a change of a pull request or the end of its draft."""
+_MERGEABLE = ("clean", "has_hooks", "unstable")
+
+
+class Step(Enum):
+    """What to do with a pull request that nothing has stopped."""
+
+    WAIT = auto()
+    MARK_READY = auto()
+    MERGE = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class Candidate:
+    """One pull request of ``request``. ``audience`` may see everything."""
+
+    request: MergeRequest
+    pinned: PinnedPull
+    audience: Audience
+    now: Instant
+
+    def list_merged(self) -> list[IssueId]:
+        return [other.pull for other in self.request.pulls if other.stage is Stage.MERGED]
+
+    def list_waiting_ahead(self) -> list[IssueId]:
+        ahead = self.request.pulls[: self.request.pulls.index(self.pinned)]
+        return [other.pull for other in ahead if other.stage is Stage.WAITING]
+
+
+async def judge(candidate: Candidate, send: Send) -> Stage | Step:
+    """Return how the pull request ends, or else what to do with it."""
+    pinned, state = candidate.pinned, candidate.audience.state
+    remote = find_remote(pinned.pull.repo, state, send)
+    shown = await remote.fetch_pull(pinned.pull.number) if remote else None
+    if remote is None or shown is None or pinned.pull not in state.items:
+        return Stage.CLOSED
+    if ending := _find_change(pinned, shown) or _find_ending(candidate):
+        return ending
+    if not await remote.may_write(candidate.request.by):
+        return Stage.NO_RIGHT
+    if shown.draft:
+        # Whoever made it a draft again does not want it merged.
+        return Stage.DRAFT if pinned.ready_at else Step.MARK_READY
+    if candidate.now < pinned.ready_at + CHECKS_START:
+        return Step.WAIT
+    if _has_unread_description(candidate, shown) or await _waits_for_others(candidate, send):
+        return Step.WAIT
+    results = await fetch_results(pinned.head, remote)
+    if verdict := await _judge_checks(candidate, shown, results, remote):
+        return verdict
+    # This is the last read before a merge, since GitHub's call pins the head but not the base.
+    shown = await remote.fetch_pull(pinned.pull.number)
+    if shown is None:
+        return Stage.CLOSED
+    return _find_change(pinned, shown) or _judge_merge_state(candidate, shown, results)
+
+
+def _find_change(pinned: PinnedPull, shown: MergeablePull) -> Stage | None:
+    if shown.merged_at:
+        return Stage.MERGED
+    if shown.state != "open":
+        return Stage.CLOSED
+    if shown.commit != pinned.head:
+        return Stage.NEW_COMMIT
+    if shown.base_name != pinned.base:
+        return Stage.RETARGETED
+    return Stage.CONFLICT if shown.mergeable is False else None
+
+
+def _find_ending(candidate: Candidate) -> Stage | None:
+    """Find what ends the request for this pull request, whatever GitHub shows of it."""
+    pinned, audience = candidate.pinned, candidate.audience
+    if pinned.stage is not Stage.WAITING:
+        return pinned.stage
+    if not audience.state.policy.merge:
+        return Stage.TURNED_OFF
+    if candidate.now >= candidate.request.at + LASTS:
+        return Stage.EXPIRED
+    hoped_for = [*candidate.list_merged(), *candidate.list_waiting_ahead()]
+    if list_obstacles(pinned.pull, hoped_for, audience):
+        return Stage.DEPENDENCY
+    stopped = [other.pull for other in candidate.request.pulls if other.pull not in hoped_for]
+    return Stage.DEPENDENCY if _needs_any(candidate, stopped) else None
+
+
+def _needs_any(candidate: Candidate, pulls: list[IssueId]) -> bool:
+    """Tell whether it needs one of the request's ``pulls``. Its gate does not see those in hidden repositories."""
+    pull, audience = candidate.pinned.pull, candidate.audience
+    unfinished = list_finished([other for other in pulls if other != pull], audience)
+    return any(dependency.item in unfinished for dependency in findings(pull, audience).open)
+
+
+def _has_unread_description(candidate: Candidate, shown: MergeablePull) -> bool:
+    """Tell whether the description may state a dependency that ecos has yet to read."""
+    known = candidate.audience.state.items[candidate.pinned.pull]
+    if instant(shown.updated_at) < known.updated_at:
+        return False
+    description = candidate.audience.words(known.body) if known.body else ""
+    return description is not None and description.split() != (shown.body or "").split()
+
+
+async def _waits_for_others(candidate: Candidate, send: Send) -> bool:
+    """Tell whether a dependency is open, also if it was reopened and ecos has yet to hear of that."""
+    audience, merged = candidate.audience, candidate.list_merged()
+    gate = ask_gate(candidate.pinned.pull, merged, audience)
+    if not gate.free or _needs_any(candidate, candidate.list_waiting_ahead()):
+        return True
+    finished = list_finished(merged, audience)
+    for item in (dependency.item for dependency in gate.done):
+        remote = find_remote(item.repo, audience.state, send)
+        if remote is None or item in finished or audience.open(item):
+            continue
+        if await remote.is_open(item.number):
+            return True
+    return False
+
+
+async def _judge_checks(
+    candidate: Candidate, shown: MergeablePull, results: Results, remote: RemoteRepository
+) -> Stage | Step | None:
+    """Return ``None`` if the checks let it merge."""
+    request, pull = candidate.request, candidate.pinned.pull
+    ended = [check for check in results.checks if not check.is_running]
+    failed = [] if request.despite_checks else [check for check in ended if not check.has_passed]
+    basis = find_time_of_basis(pull, candidate.audience.state)
+    if any(check.began > basis for check in failed):
+        return Stage.CHECKS_FAILED
+    # The other failures began before what it was built on was merged. They are run again.
+    if failed or len(ended) < len(results.checks):
+        return Step.WAIT
+    if results.checks or request.despite_checks:
+        return None
+    may_be_too_early = candidate.now < instant(shown.updated_at) + CHECKS_START
+    return Step.WAIT if may_be_too_early or await are_checks_usual(pull.number, remote) else None
+
+
+def _judge_merge_state(
+    candidate: Candidate, shown: MergeablePull, results: Results
+) -> Stage | Step:
+    """Obey GitHub's rules. With an administrator's token, GitHub itself would let the merge pass them."""
+    merge_state = shown.mergeable_state
+    if merge_state == "behind":
+        return Stage.BEHIND
+    if merge_state == "blocked":
+        # ecos's own check may be required, and passes only a moment after the last merge.
+        return Stage.PROTECTED if all(gate.has_passed for gate in results.gates) else Step.WAIT
+    if merge_state == "unstable" and not (results.is_whole or candidate.request.despite_checks):
+        return Step.WAIT  # A check that ecos may not read has not passed.
+    is_mergeable = shown.mergeable and merge_state in _MERGEABLE and not shown.draft
+    return Step.MERGE if is_mergeable else Step.WAIT

@@ -1,0 +1,67 @@
+"""Does the waiting: looks at the pull requests of each request, until one can merge or is stopped."""
+
+from bot.errors import Outage
+from bot.features.merging.facts import MergeReportDue, MergeStepDue
+from bot.features.merging.verdict import Candidate, Step, judge
+from bot.features.merging.write import is_under_way
+from bot.orchestrator.runtime.context import Context
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.payload import Received
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, Stage
+from bot.state.feature_tables.standing_back import stands_back
+from bot.vocabulary import Instant, IssueId
+
+SHORTEST_PAUSE, LONGEST_PAUSE = 2_000, 120_000
+"""Milliseconds between two looks. The pause grows by half while no request changes."""
+
+
+class MergeWatcher(FeatureWorker):
+    """Asks for the next step of each request, and for its report."""
+
+    async def run(self) -> None:
+        context = self._context
+        changed = context.watch(MERGE_REQUESTS.of)
+        pause = SHORTEST_PAUSE
+        while True:
+            requests = MERGE_REQUESTS.of(context.state)
+            unfinished = sorted(item for item in requests if not requests[item].is_reported)
+            for item in unfinished:
+                try:
+                    await _advance(item, context)
+                except Outage as outage:
+                    context.contact.warn(f"merging: {outage}", "; ecos asks again")
+            await changed.wait(Instant(context.now + pause) if unfinished else None)
+            has_changed = MERGE_REQUESTS.of(context.state) is not requests
+            pause = SHORTEST_PAUSE if has_changed else min(pause * 3 // 2, LONGEST_PAUSE)
+
+
+async def _advance(item: IssueId, context: Context) -> None:
+    """Log the next step of the request for ``item``, if there is one. Raises Outage."""
+    state = context.state
+    request = MERGE_REQUESTS.of(state).get(item)
+    if request is None or context.upgrading or stands_back(state) or is_under_way(item, state):
+        return
+    step = await _find_step(item, request, context) if request.waiting else MergeReportDue(item)
+    if step is not None:
+        cause = f"merge:{item.repo}/{item.number}@{context.state.applied}"
+        await context.propose(Received(step), cause)
+        await context.decided(cause)
+
+
+async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> MergeStepDue | None:
+    """Raises Outage."""
+    state = context.state
+    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting)}
+    # A cancellation or a new dependency may have been written while ecos was away.
+    if not all(context.has_read(Instant(0), repo) for repo in repos if repo in state.repositories):
+        return None
+    audience = Audience(state, context.words, context.pages, None, context.now)
+    for pinned in request.waiting:
+        verdict = await judge(Candidate(request, pinned, audience, context.now), context.send)
+        if isinstance(verdict, Stage):
+            return MergeStepDue(item, request.at, pinned.pull, verdict)
+        if verdict is not Step.WAIT:
+            is_draft = verdict is Step.MARK_READY
+            return MergeStepDue(item, request.at, pinned.pull, Stage.WAITING, is_draft)
+    return None

@@ -1,0 +1,106 @@
+"""``/ecos merge`` counts only as a person's new comment, and only for what is older than it."""
+
+import pytest
+
+from bot.github.own.agent_mark import write_agent_mark
+from bot.lab.sandbox import acts
+from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.vocabulary import HOUR, Permission
+from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, THIRD, Desk
+from tests.features.merging.test_merging import retarget
+from tests.features.polling.harness import PollingHarness
+from tests.replica.harness import place
+
+
+@pytest.mark.parametrize("polls", [False, True])
+def test_a_comment_merges_a_plan(polls):
+    desk = Desk(polls=polls)
+    desk.say("anna", desk.plan, "/ecos merge")
+    desk.settle()
+    desk.settle()
+    assert desk.list_merged() == list(PULLS)
+    assert "I merge these in order" in desk.read_thread()
+
+
+def edit_into_command(desk):
+    comment = desk.say("anna", desk.plan, "Soon.")
+    desk.settle()
+    desk.edit("anna", comment, "/ecos merge")
+
+
+def ask_with_one_right(desk):
+    desk.act(acts.SetRole("anna", place(THIRD).repo, "tom", Permission.WRITE))
+    desk.say("tom", desk.plan, "/ecos merge")
+
+
+@pytest.mark.parametrize(
+    "write",
+    [
+        edit_into_command,
+        ask_with_one_right,
+        lambda desk: desk.say("anna", desk.plan, f"/ecos merge\n\n{write_agent_mark('ab')}"),
+        lambda desk: desk.say("anna", desk.plan, "/ecos merge tomorrow"),
+        lambda desk: desk.say("renobot", "WAZAA#30", "/ecos merge"),
+        lambda desk: desk.say("stranger", desk.plan, "/ecos merge"),
+        lambda desk: desk.act(acts.OpenPull("anna", place(FIRST).repo, "New", "/ecos merge")),
+    ],
+    ids=["edit", "one right", "for an agent", "more words", "bot", "outsider", "description"],
+)
+def test_nothing_else_makes_a_request(write):
+    desk = Desk()
+    write(desk)
+    desk.settle()
+    assert not MERGE_REQUESTS.of(desk.state)
+
+
+@pytest.mark.parametrize(
+    "change", [lambda desk: desk.do(acts.Push, SECOND), lambda desk: retarget(desk, SECOND)]
+)
+@pytest.mark.parametrize("after", [0, HOUR])
+def test_a_change_after_the_comment_refuses_it(change, after):
+    desk = Desk(polls=True)
+    desk.say("anna", desk.plan, "/ecos merge")
+    desk.now += after
+    change(desk)
+    desk.settle()
+    assert not MERGE_REQUESTS.of(desk.state)
+    assert "after your comment" in desk.read_thread()
+    desk.say("anna", desk.plan, "/ecos merge")
+    desk.settle()
+    assert desk.list_merged()[:2] == [FIRST, SECOND]
+
+
+def test_a_pull_request_that_joined_the_plan_later_is_left_out():
+    desk = Desk(polls=True)
+    desk.say("anna", desk.plan, "/ecos merge")
+    desk.now += HOUR
+    desk.do(acts.EditIssue, "WAZAA#31", body=f"Part of {desk.plan}")
+    desk.act(acts.OpenPull("anna", place(THIRD).repo, "Late", "Closes #31", 950, {"b": "1"}))
+    desk.settle()
+    desk.settle()
+    assert desk.list_merged() == list(PULLS)
+
+
+def test_a_cancellation_that_was_written_while_ecos_slept_counts():
+    desk = Desk(polls=True)
+    desk.start_checks()
+    desk.merge()
+    desk.now += HOUR
+    desk.say("anna", desk.plan, "/ecos merge --cancel")
+    desk.end_status()
+    desk.now += HOUR
+    desk.settle()
+    assert desk.list_stages() == ["cancelled"] * 3
+
+
+def test_a_restore_does_not_repeat_a_request():
+    harness, repo = PollingHarness("anna", policy=MERGING), place(FIRST).repo
+    harness.act(acts.OpenPull("anna", repo, "Work", "", 900, {"a.py": "1"}))
+    harness.act(acts.SetStatus("anna", repo, "ci", "pending", 900))
+    harness.catch_up()
+    backup = harness.state.applied
+    harness.say("anna", FIRST, "/ecos merge")
+    harness.catch_up()
+    assert MERGE_REQUESTS.of(harness.state)
+    harness.restore(backup, harness.own_writes)
+    assert not MERGE_REQUESTS.of(harness.state)
