@@ -7,7 +7,7 @@ from bot.config.plain_text import NotText, decoded
 from bot.config.policy import read_policy
 from bot.errors import Misconfigured
 
-_KEY = re.compile(r"^merge[ \t]*:[^#\r\n]*?(?=[ \t]*(?:#|\r?$))", re.MULTILINE)
+_KEY = re.compile(r"^merge[ \t]*:[^#\n]*?(?=[ \t]*(?:#|$))", re.MULTILINE)
 
 
 def turn_on_merging(file: Path) -> None:
@@ -16,10 +16,9 @@ def turn_on_merging(file: Path) -> None:
     try:
         before = file.read_bytes()
         text, count = _KEY.subn("merge: true", decoded(before))
-        newline = "\r\n" if "\r\n" in text else "\n"
         if not count:
-            text = f"{text.rstrip()}{newline}merge: true{newline}"
-        file.write_bytes(text.encode())
+            text = f"{text.rstrip()}\nmerge: true\n"
+        file.write_text(text, "utf-8", newline="\r\n" if b"\r" in before else "\n")
         try:
             read_policy(file)
         except Misconfigured:

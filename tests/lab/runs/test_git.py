@@ -38,6 +38,12 @@ class Checkout:
         async with httpx.AsyncClient(trust_env=False, headers=headers) as client:
             return await client.request("POST" if body else "GET", url, json=body or None)
 
+    async def fetch_merge_state(self, number: int) -> str:
+        """Ask until GitHub has tried the merge."""
+        while (shown := (await self.api(f"/pulls/{number}")).json())["mergeable"] is None:  # noqa: ASYNC110
+            await asyncio.sleep(0.1)
+        return shown["mergeable_state"]
+
     async def propose(self, branch: str, text: str, body: str = "", base: str = "main") -> int:
         await self.git("checkout", "-b", branch, "origin/HEAD")
         await self.commit(text)
@@ -66,7 +72,7 @@ async def test_pushed_branches_merge_and_conflict_as_in_git(tmp_path: Path) -> N
         lab.person.look()
 
         assert lab.files("api")["list.txt"].split() == [*"AbcdE"]
-        assert (await checkout.api(f"/pulls/{near}")).json()["mergeable_state"] == "dirty"
+        assert await checkout.fetch_merge_state(near) == "dirty"
         lab.act(acts.MarkReady(REVIEWER, API, near))
         with pytest.raises(Refusal, match="merge conflicts"):
             lab.act(acts.MergePull(REVIEWER, API, near))
@@ -128,6 +134,33 @@ async def test_a_squash_into_another_default_branch_leaves_no_commit_of_the_bran
         assert subjects.splitlines() == ["Abcde (#2)", "Change list.txt", "Begin"]
         assert (await checkout.api("")).json()["default_branch"] == "trunk"
         assert lab.is_closed(issue)
+
+
+@pytest.mark.parametrize(
+    ("method", "subjects"),
+    [("rebase", ["Abcd", "Abcde", "Change other.txt"]), ("squash", ["Title", "Change other.txt"])],
+)
+async def test_the_api_rebases_each_commit_or_squashes_with_the_given_texts(
+    tmp_path: Path, method: str, subjects: list[str]
+) -> None:
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        number = await checkout.propose("work", "Abcde")
+        await checkout.commit("Abcd")
+        await checkout.git("push", "origin", "work")
+        lab.act(acts.MarkReady(REVIEWER, API, number))
+        lab.act(acts.WriteFile(REVIEWER, API, "other.txt", "1"))
+        assert await checkout.fetch_merge_state(number) == "clean"
+        url = f"{lab.stage.box.api_url}/repos/{API}/pulls/{number}/merge"
+        body = {"merge_method": method, "commit_title": "Title", "commit_message": "Words"}
+        async with httpx.AsyncClient(trust_env=False) as client:
+            answer = await client.put(url, json=body, headers={"authorization": f"Bearer {TOKEN}"})
+        assert answer.status_code == 200
+        await checkout.git("fetch")
+
+        log = await checkout.git("log", "origin/main", "--format=%s")
+        assert log.splitlines() == [*subjects, "Change list.txt", "Begin"]
+        assert await checkout.git("diff", "--name-only", "work", "origin/main") == "other.txt\n"
 
 
 async def test_a_push_against_a_rule_is_refused_and_leaves_no_object(

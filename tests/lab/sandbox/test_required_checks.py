@@ -19,6 +19,7 @@ REPO = "/repos/gerivdb/WAZAA"
 
 def test_nothing_merges_before_its_required_check(world: World, client: Client) -> None:
     me, anna = client.signed_in(), person(world, "anna")
+    me.now += 1_000  # by then GitHub has tried the merge
     assert me.json("GET", f"{REPO}/rules/branches/main") == []
     world.act(acts.RequireCheck("anna", WAZAA, "gate"), START)
 

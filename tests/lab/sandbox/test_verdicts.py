@@ -47,6 +47,7 @@ def test_other_cis_report_statuses_and_check_runs(world: World) -> None:
 
 def test_a_conflict_lasts_until_a_rebase(world: World) -> None:
     number, anna, seen = opened(world), person(world, "anna"), []
+    anna.now += 1_000  # by then GitHub has tried the merge
     for act in (
         acts.WriteFile("anna", WAZAA, "b.py", "2"),
         acts.WriteFile("anna", WAZAA, "a.py", "2"),

@@ -169,7 +169,7 @@ class Choice:
             return "stopped"
         if item in self._running:
             return "running"
-        if would_push_to_held_pull(item, self._backlog.work(self._caller)):
+        if would_push_to_held_pull(item, state, self._backlog.work(self._caller)):
             return "merging"
         if turn and (pull := repairable(self._caller, item)) and pull.repo != item.repo:
             return "elsewhere"

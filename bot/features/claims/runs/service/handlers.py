@@ -379,7 +379,7 @@ def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None
 def _stop_for_merge(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
     """Stop an attempt whose pull request waits to be merged. One in a joint run waits instead."""
     is_joint = booking.item in MEMBERS.of(caller.state)
-    if is_joint or not would_push_to_held_pull(booking.item, caller.work()):
+    if is_joint or not would_push_to_held_pull(booking.item, caller.state, caller.work()):
         return None
     return Ending.STOPPED, WAITS_TO_MERGE
 
@@ -388,4 +388,6 @@ def _explain_wait(caller: Caller, booking: Booking, staleness: Staleness | None)
     """Say why the attempt must publish nothing for now; empty if it may."""
     if staleness and not staleness.is_lasting:
         return staleness.message
-    return WAITS_TO_MERGE if would_push_to_held_pull(booking.item, caller.work()) else ""
+    return (
+        WAITS_TO_MERGE if would_push_to_held_pull(booking.item, caller.state, caller.work()) else ""
+    )

@@ -3,6 +3,7 @@
 from bot.state.feature_tables.claims import closers
 from bot.state.feature_tables.joint_runs import list_members
 from bot.state.feature_tables.merges import list_held_pulls
+from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.plan import contained
 from bot.work.status import Work
@@ -10,9 +11,11 @@ from bot.work.status import Work
 WAITS_TO_MERGE = "its pull request waits to be merged as it is"
 
 
-def would_push_to_held_pull(item: IssueId, work: Work) -> bool:
-    """Tell whether work on ``item`` would go to such a pull request: its own, or that of its joint run."""
-    state = work.state
+def would_push_to_held_pull(item: IssueId, state: State, work: Work) -> bool:
+    """Tell whether work on ``item`` would go to such a pull request: its own, or that of its joint run.
+
+    ``work`` may be that of a board, whose state lacks later requests.
+    """
     for pull in list_held_pulls(state):
         if pull.repo != item.repo:
             continue

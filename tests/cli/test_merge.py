@@ -1,0 +1,84 @@
+"""``ecos merge`` against a running bot, from the offer to turn it on to the merged pull request."""
+
+import asyncio
+import io
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.main import main
+from bot.config.merge_key import turn_on_merging
+from bot.errors import Misconfigured
+from bot.lab.sandbox import acts, shell
+from bot.lab.sandbox.world import World
+from bot.system.clock import wall_clock
+from bot.vocabulary import HOUR, IssueId
+from tests.cli.living import STORY, WAZAA, Life, environment, lived_in
+from tests.replica.harness import seeded_store
+
+
+class Keyboard(io.StringIO):
+    def isatty(self):
+        return True
+
+
+@pytest.mark.long
+@pytest.mark.anyio
+async def test_the_first_merge_offers_to_turn_it_on(tmp_path, monkeypatch, capfd):
+    store, file = seeded_store(STORY), tmp_path / "ecosystem.yml"
+    world = World(replace(store, user_tokens=store.user_tokens.set("ghp_a", store.logins["anna"])))
+    world.act(acts.OpenPull("anna", WAZAA, "Work", "", 40, {"a.py": "1"}), wall_clock() - HOUR)
+    pull = IssueId(store.repository_named(WAZAA).id, 40)
+    file.write_text("owners: [gerivdb]\n")
+
+    async def merge(typed, *options):
+        monkeypatch.setattr("sys.stdin", Keyboard(typed))
+        capfd.readouterr()
+        return await asyncio.to_thread(main, ("merge", "WAZAA#40", *options), variables)
+
+    async with shell.running(world, None, tmp_path / "journal.jsonl", wall_clock) as box:
+        variables = environment(tmp_path / "data", box.api_url)
+        del (
+            variables["ECOS_APP_ID"],
+            variables["ECOS_PRIVATE_KEY"],
+            variables["ECOS_WEBHOOK_SECRET"],
+        )
+        variables |= {"ECOS_POLL": "yes", "GH_TOKEN": "ghp_a", "ECOS_ECOSYSTEM": str(file)}
+        async with lived_in(Life(box, variables)) as replica:
+            while pull not in replica.bot.state.items:  # noqa: ASYNC110 nothing signals it
+                await asyncio.sleep(0.05)
+            assert await merge("y\n", "--yes") == 1
+            assert await merge("\n") == 1
+            assert "can act as you" in capfd.readouterr().err
+            assert "merge" not in file.read_text()
+            assert await merge("y\n\n") == 1
+            assert box.world.store.issues[pull].open
+            assert await merge("y\n", "--json") == 0
+            printed = capfd.readouterr().out
+    assert '"stage": "merged"' in printed
+    assert box.world.store.issues[pull].merged_at
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        (b"owners: [acme]", b"owners: [acme]\nmerge: true\n"),
+        (
+            b"merge: false # later\r\nowners: [acme]\r\n",
+            b"merge: true # later\r\nowners: [acme]\r\n",
+        ),
+    ],
+)
+def test_turning_it_on_keeps_the_rest_of_the_policy(tmp_path, before, after):
+    file = tmp_path / "ecosystem.yml"
+    file.write_bytes(before)
+    turn_on_merging(file)
+    assert file.read_bytes() == after
+
+
+def test_a_policy_that_takes_no_further_line_stays_as_it_is(tmp_path):
+    file = tmp_path / "ecosystem.yml"
+    file.write_text("{owners: [acme]}")
+    with pytest.raises(Misconfigured, match="yourself"):
+        turn_on_merging(file)
+    assert file.read_text() == "{owners: [acme]}"

@@ -1,0 +1,109 @@
+"""CI of a joint run cannot see an unmerged dependency, and runners leave alone what waits to be merged."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE
+from bot.features.merging.operations import ListMerge, RequestMerge, Shown
+from bot.lab.sandbox import acts
+from bot.record.clients import Ending
+from bot.state.feature_tables.repairs import flaws
+from tests.features.ci.test_blame import list_reruns, read_brief
+from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
+from tests.features.claims.runs.joint_crew import API, WEB, JointHarness
+from tests.features.merging.desk import MERGING
+from tests.replica.harness import place
+
+
+def deliver_two(polls):
+    """Return a harness and two pull requests. The second was built on the first, and its CI has failed."""
+    harness = JointHarness(polls=polls)
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    first = harness.join(harness.job())
+    harness.settle()
+    second = harness.join(harness.job())
+    harness.settle()
+    end_build(harness, first, "success")
+    end_build(harness, second, "failure")
+    return harness, first, second
+
+
+def end_build(harness, pull, conclusion):
+    ref = place(pull)
+    harness.act(acts.EndWorkflow("anna", ref.repo, "build", conclusion, ref.number))
+    harness.settle()
+
+
+def request_merge(harness, item):
+    harness.policy = replace(harness.policy, merge=True)
+    harness.die()
+    harness.settle()
+    rows = harness.ask(ListMerge(item)).pulls
+    harness.ask(RequestMerge(item, tuple(Shown(row.item, row.head, row.base) for row in rows)))
+    harness.settle()
+
+
+def list_stages(harness):
+    return [row.stage for row in harness.ask(ListMerge(harness.plan, only_request=True)).request]
+
+
+def test_a_failure_is_the_works_only_after_one_run_on_the_merged_dependency():
+    harness, _, second = deliver_two(polls=True)
+    assert flaws(harness.id(second), harness.state) == []
+    assert list_reruns(harness) == []
+    harness.finish(acts.MergePull, API)
+    harness.settle()
+    assert flaws(harness.id(second), harness.state) == []
+    end_build(harness, second, "failure")
+    assert flaws(harness.id(second), harness.state) == ["checks-failed"]
+    assert len(list_reruns(harness)) == 1
+
+
+def test_an_app_without_the_right_links_the_run():
+    harness, _, second = deliver_two(polls=False)
+    harness.finish(acts.MergePull, API)
+    harness.settle()
+    (line,) = read_brief(harness)
+    assert "failed before a dependency was merged" in line
+    assert "/actions/runs/" in line
+    assert flaws(harness.id(second), harness.state) == []
+
+
+@pytest.mark.parametrize(("end", "stage"), [("success", "merged"), ("failure", "checks-failed")])
+def test_a_request_waits_for_that_run(end, stage):
+    harness, _, second = deliver_two(polls=True)
+    request_merge(harness, harness.plan)
+    harness.settle()
+    assert list_stages(harness) == ["merged", "waiting"]
+    end_build(harness, second, end)
+    assert list_stages(harness) == ["merged", stage]
+
+
+def test_nothing_joins_a_pull_request_that_waits_to_be_merged():
+    harness = JointHarness()
+    harness.add(API)
+    harness.add(API)
+    harness.settle()
+    ref = place(harness.join(harness.job()))
+    harness.act(acts.SetStatus("anna", ref.repo, "ci", "pending", ref.number))
+    harness.settle()
+    running = harness.job()
+    request_merge(harness, harness.plan)
+    beat = harness.beat(running)
+    assert (beat.stop, beat.stale) == (None, WAITS_TO_MERGE)
+    assert "waits to be merged" in harness.next(2).message
+    harness.ask(RequestMerge(harness.plan, cancel=True))
+    assert not harness.beat(running).stale
+    assert harness.job(2)
+
+
+def test_a_repair_outside_a_joint_run_is_stopped():
+    harness, pull = RunHarness(policy=MERGING), f"WAZAA#{NUMBER}"
+    harness.deliver(harness.job())
+    harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", NUMBER))
+    harness.says("anna", pull, "/ecos repair")
+    repair = harness.job(lasting=3600)
+    request_merge(harness, pull)
+    assert harness.beat(repair).stop is Ending.STOPPED

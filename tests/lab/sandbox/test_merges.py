@@ -1,0 +1,49 @@
+"""What GitHub answers around a merge."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.world import World
+from bot.vocabulary import RepoName
+from tests.lab.sandbox.client import START, person
+
+WAZAA = RepoName("gerivdb", "WAZAA")
+PULL = "/repos/gerivdb/WAZAA/pulls/30"
+
+
+def configure(world, **settings):
+    store, repo = world.store, world.store.repository_named(WAZAA)
+    repositories = store.repositories.set(repo.id, replace(repo, **settings))
+    return World(replace(store, repositories=repositories))
+
+
+def test_a_merge_right_after_a_push_to_the_base_needs_a_retry(world):
+    anna = person(world, "anna")
+    world.act(acts.WriteFile("anna", WAZAA, "b.py", "2"), START)
+    assert anna.json("GET", PULL)["mergeable"] is None
+    refusal = anna.call("PUT", f"{PULL}/merge", {})
+    assert refusal.status == 405
+    assert json.loads(refusal.body)["message"].startswith("Base branch was modified")
+    assert anna.status("GET", f"{PULL}/merge") == 404
+
+    anna.now += 1_000
+    world.act(acts.SetStatus("anna", WAZAA, "ci", "failure", 30), anna.now)
+    assert anna.json("GET", PULL)["mergeable_state"] == "unstable"
+    assert anna.status("PUT", f"{PULL}/merge", {}) == 200
+    assert anna.status("GET", f"{PULL}/merge") == 204
+
+
+@pytest.mark.parametrize(("admins_pass", "status"), [(True, 200), (False, 405)])
+def test_an_administrator_passes_protection_that_does_not_include_them(world, admins_pass, status):
+    world = configure(world, admins_pass=admins_pass)
+    world.act(acts.RequireCheck("anna", WAZAA, "gate"), START)
+    assert person(world, "anna").status("PUT", f"{PULL}/merge", {}) == status
+
+
+def test_only_an_allowed_method_merges(world):
+    anna = person(configure(world, merge_methods=("squash",)), "anna")
+    assert anna.status("PUT", f"{PULL}/merge", {}) == 405
+    assert anna.status("PUT", f"{PULL}/merge", {"merge_method": "squash"}) == 200
