@@ -124,10 +124,7 @@ def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
 
 def _describe_missing(issue: IssueId, audience: Audience, language: Language) -> Json:
     standing = audience.work.standing(issue)
-    reasons = (
-        reason_words(reason, audience.short, language, audience.words)
-        for reason in standing.reasons
-    )
+    reasons = (reason_words(reason, audience.short, language) for reason in standing.reasons)
     return {
         "item": audience.describe(issue),
         "status": standing.status.value,
