@@ -8,12 +8,15 @@ import pytest
 
 from bot.cli.main import main
 from bot.config.merge_key import turn_on_merging
+from bot.config.settings import read_settings
+from bot.config.user_token import user_auth
 from bot.errors import Misconfigured
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
+from bot.running import running
 from bot.system.clock import wall_clock
 from bot.vocabulary import HOUR, IssueId
-from tests.cli.living import STORY, WAZAA, Life, environment, lived_in
+from tests.cli.living import STORY, WAZAA, environment
 from tests.replica.harness import seeded_store
 
 
@@ -44,7 +47,10 @@ async def test_the_first_merge_offers_to_turn_it_on(tmp_path, monkeypatch, capfd
             variables["ECOS_WEBHOOK_SECRET"],
         )
         variables |= {"ECOS_POLL": "yes", "GH_TOKEN": "ghp_a", "ECOS_ECOSYSTEM": str(file)}
-        async with lived_in(Life(box, variables)) as replica:
+        settings = replace(
+            read_settings(variables), user=user_auth("github.com", variables), crews=None
+        )
+        async with running(settings) as replica:
             while pull not in replica.bot.state.items:  # noqa: ASYNC110 nothing signals it
                 await asyncio.sleep(0.05)
             assert await merge("y\n", "--yes") == 1

@@ -13,15 +13,8 @@ from bot.config.installation import is_in_run
 from bot.config.merge_key import turn_on_merging
 from bot.config.settings import read_settings
 from bot.errors import Outage, UserMistake
-from bot.features.merging.operations import (
-    LIST,
-    OFF,
-    REQUEST,
-    ListMerge,
-    MergeList,
-    RequestMerge,
-    Shown,
-)
+from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Shown
+from bot.features.merging.operations import LIST, REQUEST
 from bot.state.feature_tables.merges import Stage
 from bot.system.terminal import has_terminal
 

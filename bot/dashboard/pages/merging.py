@@ -8,8 +8,8 @@ from bot.config.merge_key import turn_on_merging
 from bot.dashboard.page import Data, Forbidden, Page, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
+from bot.features.merging.arguments import Shown
 from bot.features.merging.listing import Listing, fetch_listing
-from bot.features.merging.operations import Shown
 from bot.features.merging.tools.service import cancel_merge, describe_merge, request_merge
 from bot.vocabulary import IssueId, Permission
 

@@ -5,23 +5,20 @@ from dataclasses import replace
 
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Findings, findings
-from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import closed_by, closers
 from bot.vocabulary import IssueId
 
 
 def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
-    """List what is done once the pull requests ``merged`` are: those for the default branch, and their issues.
+    """List what is done once ``merged`` are on their default branches: these pull requests, and their issues.
 
     GitHub closes the issues a moment after the merge, and ecos may learn of both much later.
     """
-    state = audience.state
-    branches = BRANCHES.of(state)
-    pulls = {pull for pull in merged if pull not in branches or not branches[pull].base}
-    issues = {issue for pull in pulls for issue in closed_by(pull, state)}
-    return pulls | {
-        issue for issue in issues if pulls.issuperset(filter(audience.open, closers(issue, state)))
-    }
+    state, finished = audience.state, set(merged)
+    for issue in {issue for pull in merged for issue in closed_by(pull, state)}:
+        if all(closer in merged or not audience.open(closer) for closer in closers(issue, state)):
+            finished.add(issue)
+    return finished
 
 
 def ask_gate(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> Findings:

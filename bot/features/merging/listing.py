@@ -40,7 +40,10 @@ class Listing:
 
     def pin(self) -> tuple[PinnedPull, ...]:
         return tuple(
-            PinnedPull(pull, shown.commit, shown.base_name) for pull, shown in self.pulls.items()
+            PinnedPull(
+                pull, shown.commit, shown.base_name, is_for_side_branch=shown.is_for_side_branch
+            )
+            for pull, shown in self.pulls.items()
         )
 
 
@@ -58,11 +61,12 @@ async def fetch_listing(
         shown = await fetch_open_pull(pull, state, send)
         if shown is None:
             continue
+        ahead = [other for other in pulls if not pulls[other].is_for_side_branch]
         if pull not in old_enough:
             left_out.append(LeftOut(pull, Omission.JOINED_LATER))
         elif pull != item and not await may_merge(actor(shown.user), [pull], state, send):
             left_out.append(LeftOut(pull, Omission.OUTSIDER))
-        elif list_obstacles(pull, pulls, audience):
+        elif list_obstacles(pull, ahead, audience):
             left_out.append(LeftOut(pull, Omission.WAITS))
         else:
             pulls[pull] = shown

@@ -45,6 +45,11 @@ class MergeablePull(Pull):
     def base_name(self) -> str:
         return self.base.ref if self.base else ""
 
+    @property
+    def is_for_side_branch(self) -> bool:
+        branches = self.branches()
+        return branches is None or bool(branches.base)
+
 
 class _Methods(Shape):
     allow_merge_commit: bool = True

@@ -1,5 +1,6 @@
 """Decides what is next for one pull request of a request, from what GitHub shows now. Its coroutines raise Outage."""
 
+from collections.abc import Iterable
 from enum import Enum, auto
 
 from bot.features.merging.dependencies import ask_gate, list_finished, list_obstacles
@@ -38,11 +39,17 @@ class Candidate:
     now: Instant
 
     def list_merged(self) -> list[IssueId]:
-        return [other.pull for other in self.request.pulls if other.stage is Stage.MERGED]
+        return _select_for_default_branch(self.request.pulls, Stage.MERGED)
 
     def list_waiting_ahead(self) -> list[IssueId]:
         ahead = self.request.pulls[: self.request.pulls.index(self.pinned)]
-        return [other.pull for other in ahead if other.stage is Stage.WAITING]
+        return _select_for_default_branch(ahead, Stage.WAITING)
+
+
+def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: Stage) -> list[IssueId]:
+    return [
+        pinned.pull for pinned in pulls if pinned.stage is stage and not pinned.is_for_side_branch
+    ]
 
 
 async def judge(candidate: Candidate, send: Send) -> Stage | Step:

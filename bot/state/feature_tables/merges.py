@@ -35,7 +35,8 @@ class Stage(StrEnum):
 class PinnedPull:
     """A pull request with the ``head`` commit and the name of the ``base`` branch that the person could see.
 
-    ``ready_at``: when ecos marked it as ready for review, if it was a draft.
+    ``ready_at``: when ecos marked it as ready for review, if it was a draft. ``is_for_side_branch``: ``base`` is not
+    the default branch, so its merge finishes nothing.
     """
 
     pull: IssueId
@@ -43,6 +44,7 @@ class PinnedPull:
     base: str
     stage: Stage = Stage.WAITING
     ready_at: Instant = Instant(0)
+    is_for_side_branch: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.features.merging.operations import ListMerge, RequestMerge, Shown
+from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR

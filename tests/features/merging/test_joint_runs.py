@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE
-from bot.features.merging.operations import ListMerge, RequestMerge, Shown
+from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
 from bot.state.feature_tables.repairs import flaws

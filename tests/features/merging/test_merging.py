@@ -6,7 +6,8 @@ import pytest
 
 from bot.api.operation import Right, Tool
 from bot.errors import UserMistake
-from bot.features.merging.operations import LIST, REQUEST, ListMerge, RequestMerge
+from bot.features.merging.arguments import ListMerge, RequestMerge
+from bot.features.merging.operations import LIST, REQUEST
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
@@ -74,6 +75,13 @@ def test_a_change_stops_only_what_depends_on_it(stage):
     assert desk.list_merged() == [FIRST]
     assert desk.list_stages() == ["merged", stage, "dependency"]
     assert "Not merged:" in desk.read_last_comment()
+
+
+def test_a_merge_into_a_side_branch_finishes_no_dependency():
+    desk = Desk(polls=True)
+    retarget(desk, FIRST)
+    desk.merge()
+    assert desk.list_merged() == [FIRST]
 
 
 def test_a_request_is_refused_if_the_list_has_changed():

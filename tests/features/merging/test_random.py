@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from bot.errors import Outage, UserMistake
-from bot.features.merging.operations import RequestMerge
+from bot.features.merging.arguments import RequestMerge
 from bot.github.own.agent_mark import write_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
@@ -139,9 +139,18 @@ class Story:
         path = merge.path.removesuffix("/merge")
         return max(read.at for read in requests if read.path == path and read.number < merge.number)
 
+    def find_look_at(self, pull):
+        merges = dict(zip(self.desk.list_merged(), self.desk.list_merges(), strict=True))
+        return self.find_last_look(merges[pull])
+
     def judge(self):
         merged = self.desk.list_merged()
         assert merged == list(PULLS[: len(merged)]), "merged before a dependency"
+        for dependency in merged[:-1]:
+            if self.retargeted.get(dependency, 0) < self.find_look_at(dependency):
+                assert self.read_branch(dependency).into == "main", (
+                    "a dependency is on a side branch"
+                )
         for pull, merge in zip(merged, self.desk.list_merges(), strict=True):
             branch, looked_at = self.read_branch(pull), self.find_last_look(merge)
             assert merge.at - looked_at < 15_000, "merged without a fresh look"

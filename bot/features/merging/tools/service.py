@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
+from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Row, Shown
 from bot.features.merging.facts import MergeCalled
 from bot.features.merging.listing import Listing, fetch_listing, may_merge
-from bot.features.merging.operations import OFF, ListMerge, MergeList, RequestMerge, Row, Shown
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.texts import TEXTS
 from bot.features.merging.write import is_under_way
@@ -20,7 +20,7 @@ from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs, nee
 from bot.state.feature_tables.standing_back import stands_back
 from bot.state.views import ref_of
 from bot.text.templates import Markdown
-from bot.vocabulary import IssueId, Language
+from bot.vocabulary import IssueId, IssueRef, Language
 
 STANDS_BACK = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 CHANGED = "A pull request has changed since it was listed. Look at it, and ask again."
@@ -116,7 +116,8 @@ def _make_audience(caller: Caller) -> Audience:
 
 
 def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str = "") -> Row:
-    ref = ref_of(audience.state, pinned.pull)
+    repository = audience.state.repositories[pinned.pull.repo].snapshot.name
+    ref = IssueRef(repository, pinned.pull.number)
     title = audience.title_words(pinned.pull) or ""
     url = f"{audience.pages}/{ref.repo}/pull/{ref.number}"
     return Row(str(ref), title, url, pinned.head, pinned.base, stage, str(note))
