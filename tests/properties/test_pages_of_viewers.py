@@ -270,8 +270,11 @@ class World:
         said = answer.text
         if answer.is_success and (issue := re.match(r"/issues/gerivdb/WAZAA/(\d+)", address)):
             # The viewer reads this description on GitHub too, whatever it names.
-            for line in self.harness.text(f"WAZAA#{issue[1]}").splitlines():
+            description = self.harness.text(f"WAZAA#{issue[1]}")
+            for line in description.splitlines():
                 said = said.replace(line, "", 1)
+            for reference in re.findall(r"[\w/]+#\d+", description):
+                said = said.replace(f"waits for {reference}, which ecos cannot find", "")
         for word in (self.hidden.repo.name, "Crypt", "Geheimnis"):
             if word in said and (answer.is_success or word not in address):
                 raise Broken(f"{address} names {word}: {answer.text}")
