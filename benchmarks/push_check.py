@@ -17,7 +17,8 @@ from bot.lab.sandbox.model.git import Signature
 from bot.runner.git.check import Problem, Rules, check_changes
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git
-from bot.runner.git.workspace import Workspace, Workspaces
+from bot.runner.git.workspace import Workspace
+from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import Pulls, Remote
 from bot.text.secrets import Secrets
 from bot.vocabulary import Instant, IssueRef, RepoId, RepoName

@@ -9,8 +9,7 @@ from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.freshness import UNREAD, Freshness
 from bot.record.clients import Ending
-from bot.runner import attempt as attempts
-from bot.runner import claim
+from bot.runner import claim, judge
 from bot.runner.git.workspace import Workspace
 from bot.vocabulary import RepoName
 
@@ -79,7 +78,7 @@ async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_p
 
 @pytest.mark.parametrize("closes", [False, True], ids=["unchanged", "closed"])
 async def test_a_push_waits_for_the_bot_and_needs_an_open_issue(machine, night, closes):
-    night.begin_after(attempts.Attempt, "_test")
+    night.begin_after(judge.Judge, "_test")
     running = await night.start(await machine.claim_issue("echo new > table.txt"))
     assert not night.is_pushed()
 
@@ -89,7 +88,7 @@ async def test_a_push_waits_for_the_bot_and_needs_an_open_issue(machine, night, 
 
 
 async def test_an_issue_closed_during_a_long_push_gets_no_pull_request(machine, night, monkeypatch):
-    monkeypatch.setattr(attempts, "LONG_PUSH_SECONDS", -1)
+    monkeypatch.setattr(judge, "LONG_PUSH_SECONDS", -1)
     night.begin_after(Workspace, "publish")
     running = await night.start(await machine.claim_issue("echo new > table.txt"))
 

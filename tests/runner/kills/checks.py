@@ -88,8 +88,8 @@ def lost_work(lab: Lab, starts: list[Start], work: Path) -> Iterator[str]:
 
     The agents' commits are never published, and stay on the machine.
     """
-    places = [*lab.folder.glob("github/*"), *work.glob("*/git"), *work.glob("*/*/.git")]
-    kept = {path.name for path in work.glob("*/*/*.txt")}
+    places = [*lab.folder.glob("github/*"), *work.glob("*/git"), *work.glob("*/*/*/.git")]
+    kept = {path.name for path in work.glob("*/*/*/*.txt")}
     for place in places:
         listed = git(place, "--git-dir=.", "rev-list", "--all", "--objects")
         kept.update(listed.split())
