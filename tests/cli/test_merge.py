@@ -7,10 +7,10 @@ from dataclasses import replace
 import pytest
 
 from bot.cli.main import main
-from bot.config.merge_key import turn_on_merging
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
 from bot.errors import Misconfigured
+from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
 from bot.running import running

@@ -10,11 +10,11 @@ from bot.cli.client.remote import as_operator
 from bot.cli.output.formatting import bare, counted, one_line, show, show_result, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_run
-from bot.config.merge_key import turn_on_merging
 from bot.config.settings import read_settings
 from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Shown
 from bot.features.merging.operations import LIST, REQUEST
+from bot.features.merging.policy_key import turn_on_merging
 from bot.state.feature_tables.merges import Stage
 from bot.system.terminal import has_terminal
 

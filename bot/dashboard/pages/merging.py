@@ -4,12 +4,12 @@ import asyncio
 import json
 from dataclasses import asdict
 
-from bot.config.merge_key import turn_on_merging
 from bot.dashboard.page import Data, Forbidden, Page, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
-from bot.features.merging.arguments import Shown
+from bot.features.merging.arguments import RequestMerge, Shown
 from bot.features.merging.listing import Listing, fetch_listing
+from bot.features.merging.policy_key import turn_on_merging
 from bot.features.merging.tools.service import cancel_merge, describe_merge, request_merge
 from bot.vocabulary import IssueId, Permission
 
@@ -60,15 +60,14 @@ async def _act(viewer: Viewer, request: Request) -> None:
     elif form.get("do") == "turn-on":
         await _turn_on(viewer, request)
     else:
-        shown, despite_checks = _read_shown(form.get("shown", "")), "despite_checks" in form
-        await request_merge(
-            calls, viewer.user, item, viewer.audience, shown, despite_checks=despite_checks
-        )
+        shown = _read_shown(form.get("shown", ""))
+        asked = RequestMerge(viewer.item(item)["name"], shown, "despite_checks" in form)
+        await request_merge(calls, viewer.user, item, viewer.audience, asked)
 
 
-def _read_shown(field: str) -> list[Shown]:
+def _read_shown(field: str) -> tuple[Shown, ...]:
     try:
-        return [Shown(*row) for row in json.loads(field)]
+        return tuple(Shown(*row) for row in json.loads(field))
     except (ValueError, TypeError, RecursionError):
         outdated = message("This form is out of date. Go back, reload the page, and try again.")
         raise UserMistake(outdated) from None
@@ -93,7 +92,7 @@ PAGES = (
     Page(
         "/merge/{owner}/{repo}/{number:int}",
         message("Merge"),
-        "merge.html",
+        "plan/merge.html",
         _show_merge,
         action=_act,
         live=False,

@@ -12,7 +12,7 @@ from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import place
 
 
-@pytest.mark.parametrize("polls", [False, True])
+@pytest.mark.parametrize("polls", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_a_comment_merges_a_plan(polls):
     desk = Desk(polls=polls)
     desk.say("anna", desk.plan, "/ecos merge")
@@ -56,7 +56,7 @@ def test_nothing_else_makes_a_request(write):
 @pytest.mark.parametrize(
     "change", [lambda desk: desk.do(acts.Push, SECOND), lambda desk: retarget(desk, SECOND)]
 )
-@pytest.mark.parametrize("after", [0, HOUR])
+@pytest.mark.parametrize("after", [0, pytest.param(HOUR, marks=pytest.mark.long)])
 def test_a_change_after_the_comment_refuses_it(change, after):
     desk = Desk(polls=True)
     desk.say("anna", desk.plan, "/ecos merge")

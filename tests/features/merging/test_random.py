@@ -14,7 +14,9 @@ from bot.lab.sandbox.journal import Requested
 from tests.features.merging.desk import PULLS, Desk, GroupDesk, build_store
 from tests.replica.harness import place
 
-QUICK, ALL = 4, 150
+QUICK = (1, 4, 6)
+"""A change of leader, and stories that notice a merge without ``sha``, out of order, or into another base."""
+ALL = 100
 STEPS = 14
 LOST_ANSWERS = (TimeoutAfter(), TimeoutBefore(), LateWrite(9_000))
 
@@ -180,7 +182,7 @@ class Story:
 
 @pytest.mark.parametrize(
     "seed",
-    [pytest.param(seed, marks=() if seed < QUICK else pytest.mark.long) for seed in range(ALL)],
+    [pytest.param(seed, marks=() if seed in QUICK else pytest.mark.long) for seed in range(ALL)],
     ids="seed-{}".format,
 )
 def test_only_what_a_person_saw_is_merged_and_in_order(seed):

@@ -1,7 +1,5 @@
 """What a person sees before a merge, and their request. Terminal and dashboard share it. It raises Outage."""
 
-from collections.abc import Sequence
-
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
@@ -41,9 +39,7 @@ async def request_for_terminal(calls: Calls, caller: Caller, asked: RequestMerge
     if asked.cancel:
         return await cancel_merge(calls, item)
     audience = _make_audience(caller)
-    await request_merge(
-        calls, KEY_HOLDER, item, audience, asked.pulls, despite_checks=asked.despite_checks
-    )
+    await request_merge(calls, KEY_HOLDER, item, audience, asked)
     return True
 
 
@@ -78,11 +74,9 @@ async def request_merge(
     by: Actor,
     item: IssueId,
     audience: Audience,
-    shown: Sequence[Shown],
-    *,
-    despite_checks: bool,
+    asked: RequestMerge,
 ) -> None:
-    """Record the request for exactly the pull requests ``shown``. Raises UserMistake."""
+    """Record the request for exactly the pull requests that were shown. Raises UserMistake."""
     state, asked_at = calls.replica.state, calls.ports.now()
     send: Send = calls.ports.github.send
     if not state.policy.merge:
@@ -93,13 +87,14 @@ async def request_merge(
     pulls = tuple(
         pinned
         for pinned in listing.pin()
-        if Shown(str(ref_of(state, pinned.pull)), pinned.head, pinned.base) in shown
+        if Shown(str(ref_of(state, pinned.pull)), pinned.head, pinned.base) in asked.pulls
     )
-    if not pulls or len(pulls) != len(shown):
+    if not pulls or len(pulls) != len(asked.pulls):
         raise UserMistake(CHANGED)
     if not await may_merge(by, [pinned.pull for pinned in pulls], state, send):
         raise UserMistake(NO_RIGHT)
-    await calls.decide(MergeCalled(item, MergeRequest(by, asked_at, pulls, despite_checks)))
+    request = MergeRequest(by, asked_at, pulls, asked.despite_checks)
+    await calls.decide(MergeCalled(item, request))
 
 
 async def cancel_merge(calls: Calls, item: IssueId) -> bool:
