@@ -8,7 +8,8 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import HOUR, Permission
 from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, THIRD, Desk
 from tests.features.merging.test_merging import retarget
-from tests.features.polling.harness import PollingHarness
+from tests.features.polling.harness import ROUND, PollingHarness
+from tests.features.standing_back.harness import Installation, list_writers, run_together
 from tests.replica.harness import place
 
 
@@ -104,3 +105,17 @@ def test_a_restore_does_not_repeat_a_request():
     assert MERGE_REQUESTS.of(harness.state)
     harness.restore(backup, harness.own_writes)
     assert not MERGE_REQUESTS.of(harness.state)
+
+
+def test_an_installation_that_stands_back_makes_no_request():
+    first = PollingHarness("anna", policy=MERGING)
+    first.act(acts.OpenPull("anna", place(FIRST).repo, "Work", "", 900, {"a.py": "1"}))
+    second = Installation(first, copied=True)
+    run_together(first, second)
+    first.say("anna", FIRST, "/ecos status")
+    run_together(first, second, duration=2 * ROUND)
+    first.say("anna", FIRST, "/ecos merge")
+    run_together(first, second)
+    with_request = [each for each in (first, second) if MERGE_REQUESTS.of(each.state)]
+    assert len(with_request) == 1
+    assert with_request == list_writers(first, second)
