@@ -156,7 +156,8 @@ def writes(harness: ReplicaHarness) -> dict[str, list[str]]:
         elif effect.repo == here:
             since = entry.at - last
             soon = "at once" if since < AT_ONCE else "together" if since < TOGETHER else "later"
-            content = re.sub("ecos:reply [0-9a-f]+", "ecos:reply", effect.content)
+            # These marks are digests of the ids of comments, which GitHub counts across repositories.
+            content = re.sub("(ecos:reply|ecos:counted)( [0-9a-f]+)+", r"\1", effect.content)
             content = re.sub("`[0-9a-f]{8}`|approve [0-9a-f]{8}|reject [0-9a-f]{8}", "", content)
             place = f"{effect.kind} #{effect.number}"
             queue = "content" if effect.kind in CONTENT else place
