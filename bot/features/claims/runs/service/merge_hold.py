@@ -2,7 +2,7 @@
 
 from bot.state.feature_tables.claims import closers
 from bot.state.feature_tables.joint_runs import list_members
-from bot.state.feature_tables.merges import list_held_pulls
+from bot.state.feature_tables.merges import is_held_for_merge, list_held_pulls
 from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.plan import contained
@@ -16,10 +16,10 @@ def would_push_to_held_pull(item: IssueId, state: State, work: Work) -> bool:
 
     ``work`` may be that of a board, whose state lacks later requests.
     """
-    for pull in list_held_pulls(state):
-        if pull.repo != item.repo:
-            continue
-        plans = {member.plan for member in list_members(pull, state).values()}
-        if pull in closers(item, state) or any(item in contained(plan, work) for plan in plans):
-            return True
-    return False
+    held = [pull for pull in list_held_pulls(state) if pull.repo == item.repo]
+    if not held:
+        return False
+    if any(is_held_for_merge(pull, state) for pull in closers(item, state)):
+        return True
+    plans = {member.plan for pull in held for member in list_members(pull, state).values()}
+    return any(item in contained(plan, work) for plan in plans)
