@@ -142,7 +142,7 @@ def deeds(harness: ReplicaHarness) -> list[str]:
     """All that the App did in the open repository, in order, as its readers see it."""
     here = harness.id("WAZAA#29").repo
     return [
-        f"{deed.kind} #{deed.number}: {re.sub('ecos:reply [0-9a-f]+', 'ecos:reply', deed.content)}"
+        f"{deed.kind} #{deed.number}: {re.sub('ecos:(reply|counted)( [0-9a-f]+)+', 'ecos:reply', deed.content)}"
         for deed in harness.deeds()
         if deed.repo == here and deed.by == "ecos[bot]"
     ]

@@ -187,7 +187,7 @@ class Play:
                 shown = "" if deed.kind == "comment-deleted" else counted(deed.content)
                 roll_ups += [shown] if shown != roll_ups[-1] else []
             else:
-                content = re.sub("ecos:reply [0-9a-f]+", "ecos:reply", deed.content)
+                content = re.sub("ecos:(reply|counted)( [0-9a-f]+)+", "ecos:reply", deed.content)
                 deeds.append(f"{deed.kind} {deed.repo}#{deed.number}: {content}")
         return deeds, roll_ups
 
