@@ -233,6 +233,7 @@ class Bot:
         )
         self._ports = replace(self._ports, machine=machine, as_user=settings.user is not None)
         self._ports = replace(self._ports, pages=settings.pages, lookout=self._attribution.lookout)
+        self._ports = replace(self._ports, copied_upto=ledger.note_copy())
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.webhook)
         if (research := settings.research) is not None:

@@ -164,6 +164,18 @@ class Ledger(LedgerReader):
             self._fail(error)
             raise OutcomeUnknown(f"{self.path}: checkpoint failed: {error}") from error
 
+    def note_copy(self) -> Index:
+        """Note whether this file is a copy, and return the last entry that it has from its original; 0 if none.
+
+        A backup names no file, and a copy by hand names another one. Call it before the first write.
+        """
+        file = str(self.path.stat().st_ino)
+        if self.meta("file") != file:
+            with self._writing, self._transaction():
+                self._set_meta("file", file)
+                self._set_meta("copied-upto", str(self._tip.index))
+        return Index(int(self.meta("copied-upto") or 0))
+
     def save_snapshot(self, snapshot: Snapshot) -> None:
         values = (snapshot.index, snapshot.fold_version, snapshot.state_hash, snapshot.blob)
         with self._writing:

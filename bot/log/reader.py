@@ -82,7 +82,7 @@ class LedgerReader:
         return Tip(*row) if row else Tip()
 
     def meta(self, name: str) -> str | None:
-        """A text field of ``Vote``."""
+        """A text that is kept beside the log, such as a field of ``Vote``."""
         row = self._one("SELECT value FROM meta WHERE name = ?", (name,))
         return row[0] if row else None
 

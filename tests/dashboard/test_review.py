@@ -85,8 +85,8 @@ def test_pull_requests_of_people_are_in_merge_order_with_their_whole_diff_and_wh
     shown = anna.html(path_of(harness))
     assert '<span class="is-keyword">def</span>' in shown
     assert shown.count('class="part whole" open') == 2
-    assert f'href="{path_of(harness, "merge")}"' in shown
-    assert 'href="/merge/gerivdb/WAZAA/61"' in shown
+    assert f'href="{path_of(harness, "merge")}?reviewed=' in shown
+    assert f'href="/merge/gerivdb/WAZAA/61?reviewed={head_of(harness, 61)}"' in shown
     assert "/merge/" not in Visitor(harness, "tom").html(path_of(harness))
     for linking in ("/", path_of(harness, "masters")):
         assert f'href="{path_of(harness)}"' in anna.html(linking)
@@ -226,3 +226,10 @@ def test_without_github_the_page_shows_the_rest_and_a_diff_is_fetched_once(statu
     harness.world.faults = refusing
     harness.wait(120_000)
     assert "a.txt" in rita.html(path_of(harness))
+
+
+def test_a_renamed_file_without_lines_may_have_changed_too():
+    moved = ChangedFile(
+        filename="b.so", status="renamed", additions=0, deletions=0, previous_filename="a.so"
+    )
+    assert describe_files([moved])[0]["omitted"] == "binary"

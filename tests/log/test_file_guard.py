@@ -102,3 +102,21 @@ def test_a_touch_or_a_checkpoint_by_another_program_stops_nothing(ledger: Ledger
     fill(ledger, 42, 42)
     ledger.close()
     assert entries(ledger.path) == 42
+
+
+def test_a_ledger_knows_which_entries_it_has_from_a_copy(tmp_path: Path) -> None:
+    def start(path: Path) -> int:
+        with closing(Ledger(path, synchronous="OFF")) as started:
+            copied_upto = started.note_copy()
+            fill(started, started.head().index + 1, started.head().index + 2)
+            return copied_upto
+
+    path, saved, copy = tmp_path / "ledger", tmp_path / "backup", tmp_path / "copy"
+    assert [start(path), start(path)] == [0, 0]
+    shutil.copy(path, copy)
+    assert [start(copy), start(copy)] == [4, 4]
+    with LedgerReader(path) as reader:
+        reader.copy_to(saved)
+    start(path)
+    shutil.copy(saved, path)
+    assert start(path) == 4

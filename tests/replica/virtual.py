@@ -86,6 +86,7 @@ class Course:
     session: SessionReader | None = None
     library: Library = Library()
     token: str | None = None
+    copied_upto: Index = Index(0)
 
 
 Effect = Proposal | Call | Job
@@ -244,7 +245,9 @@ class Life:
             ports = Ports(self._clock, harness.history, self, github, self, harness.warnings.append)
             ports = replace(ports, session=harness.course.session, library=harness.course.library)
             ports = replace(ports, as_user=token is not None, attributed=attribution.webhook)
-            ports = replace(ports, lookout=attribution.lookout)
+            ports = replace(
+                ports, lookout=attribution.lookout, copied_upto=harness.course.copied_upto
+            )
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
             self.replica.recover()

@@ -28,7 +28,10 @@ def _may_turn_on(viewer: Viewer, request: Request) -> bool:
 
 
 async def _show_merge(viewer: Viewer, request: Request) -> Data:
-    """GitHub is asked only for those who may merge. ``shown``: what the form sends back."""
+    """GitHub is asked only for those who may merge. ``shown``: what the form sends back.
+
+    ``unreviewed``: the pull requests with another head than on the review from which the viewer comes.
+    """
     item, audience = _find_item(viewer, request), viewer.audience
     language, send = audience.state.policy.language, request.parts.calls.ports.github.send
     may_write = await viewer.may(Permission.WRITE, item.repo)
@@ -37,9 +40,16 @@ async def _show_merge(viewer: Viewer, request: Request) -> Data:
         listing = await fetch_listing(item, audience, send)
         described = describe_merge(item, listing, audience, language)
         may_write = all([await viewer.may(Permission.WRITE, pull.repo) for pull in listing.pulls])
+    reviewed = request.query.get("reviewed")
+    unreviewed = [
+        row
+        for row in described.pulls
+        if reviewed is not None and row.head not in reviewed.split(",")
+    ]
     return {
         "item": viewer.item(item),
         "pulls": [asdict(row) for row in described.pulls],
+        "unreviewed": [asdict(row) for row in unreviewed],
         "left_out": [asdict(row) for row in described.left_out],
         "progress": [asdict(row) for row in described.request],
         "shown": json.dumps([[row.item, row.head, row.base] for row in described.pulls]),

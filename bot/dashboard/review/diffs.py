@@ -69,7 +69,7 @@ def _read_patch(file: ChangedFile, most_lines: int) -> tuple[list[Data], str | N
     if not file.patch:
         if file.additions or file.deletions:
             return [], "by-github"
-        return [], None if file.status == "renamed" else "binary"
+        return [], "binary"
     try:
         lines = list(islice(_list_lines(file.filename, file.patch), most_lines + 1))
     except UnidiffParseError:

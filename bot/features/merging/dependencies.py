@@ -27,6 +27,14 @@ def ask_gate(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> 
     return findings(pull, home, list_finished(merged, audience))
 
 
+def list_visible_needs(
+    pull: IssueId, merged: Collection[IssueId], audience: Audience
+) -> list[IssueId]:
+    """List the dependencies that ``audience`` sees open after ``merged``, also those hidden from the gate."""
+    found = findings(pull, audience, list_finished(merged, audience))
+    return [dependency.item for dependency in found.open]
+
+
 def list_obstacles(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> list[IssueId]:
     """List what ``pull`` still waits for after ``merged``: its open dependencies, and texts that name nothing."""
     found = ask_gate(pull, merged, audience)

@@ -26,7 +26,7 @@ class MergeCalled(FeatureInbound):
 class MergeStepDue(FeatureInbound):
     """``pull`` of the request for ``item`` from ``at`` has come to ``stage``.
 
-    With ``WAITING``, it is time to merge it, or to mark it as ready if it ``is_draft``.
+    With ``WAITING``, it is time to merge it, or to mark it as ready if it ``is_draft``. That was so at ``judged_at``.
     """
 
     item: IssueId
@@ -34,6 +34,7 @@ class MergeStepDue(FeatureInbound):
     pull: IssueId
     stage: Stage
     is_draft: bool = False
+    judged_at: Instant = Instant(0)
 
 
 @kind("merge-report-due")
@@ -82,7 +83,7 @@ def _store_request(branch: State, fact: MergeRequested, index: Index, now: Insta
     for item, request in list(MERGE_REQUESTS.of(branch).items()):
         if request.is_reported and request.at + KEPT < now:
             MERGE_REQUESTS.drop(branch, item, index)
-    MERGE_REQUESTS.put(branch, fact.item, fact.request, index)
+    MERGE_REQUESTS.put(branch, fact.item, replace(fact.request, entry=index), index)
 
 
 def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) -> None:

@@ -3,8 +3,8 @@
 from collections.abc import Collection
 from enum import StrEnum
 
-from bot.features.merging.dependencies import list_obstacles
-from bot.features.merging.reading import MergeablePull, fetch_open_pull, find_remote
+from bot.features.merging.dependencies import list_obstacles, list_visible_needs
+from bot.features.merging.reading import MergeablePull, fetch_open_pull, find_remote, is_any_unmet
 from bot.frozen import dataclass
 from bot.github.objects import actor
 from bot.github.pulls import Send
@@ -66,7 +66,7 @@ async def fetch_listing(
             left_out.append(LeftOut(pull, Omission.JOINED_LATER))
         elif pull != item and not await may_merge(actor(shown.user), [pull], state, send):
             left_out.append(LeftOut(pull, Omission.OUTSIDER))
-        elif list_obstacles(pull, ahead, audience):
+        elif await _must_wait(pull, ahead, audience, send):
             left_out.append(LeftOut(pull, Omission.WAITS))
         else:
             pulls[pull] = shown
@@ -80,6 +80,12 @@ async def may_merge(person: Actor, pulls: Collection[IssueId], state: State, sen
         if remote is None or not await remote.may_write(person):
             return False
     return True
+
+
+async def _must_wait(pull: IssueId, ahead: list[IssueId], audience: Audience, send: Send) -> bool:
+    """Tell whether ``pull`` needs more than the merges of ``ahead``. Raises Outage."""
+    obstacles = {*list_obstacles(pull, ahead, audience), *list_visible_needs(pull, ahead, audience)}
+    return await is_any_unmet(sorted(obstacles), audience.state, send)
 
 
 def _find_pulls(item: IssueId, audience: Audience, before: Instant) -> set[IssueId]:

@@ -4,6 +4,7 @@ https://docs.github.com/rest/pulls/pulls#get-a-pull-request
 """
 
 import dataclasses
+from collections.abc import Iterable
 from typing import TypeVar
 
 from bot.frozen import dataclass
@@ -125,6 +126,17 @@ def find_remote(repo: RepoId, state: State, send: Send) -> RemoteRepository | No
     if known is None or known.installation is None:
         return None
     return RemoteRepository(send, known.installation, known.snapshot.name)
+
+
+async def is_any_unmet(obstacles: Iterable[IssueId], state: State, send: Send) -> bool:
+    """Tell whether one of ``obstacles`` is known to be unmet. One that has just been closed may be done."""
+    for item in obstacles:
+        known, remote = state.items.get(item), find_remote(item.repo, state, send)
+        if remote is None or known is None or known.state is not ItemState.OPEN:
+            return True
+        if await remote.is_open(item.number):
+            return True
+    return False
 
 
 async def fetch_open_pull(pull: IssueId, state: State, send: Send) -> MergeablePull | None:

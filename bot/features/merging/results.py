@@ -7,11 +7,14 @@ from bot.features.merging.reading import RemoteRepository
 from bot.frozen import dataclass
 from bot.github import ci
 from bot.github.objects import instant
+from bot.github.writes.check_run import DEPENDENCIES
 from bot.vocabulary import Instant
 
 RECENT_PULLS = 5
 """So many other pull requests show whether a repository has checks."""
-_PASSED = ("success", "neutral", "skipped")
+_PASSED = ("success", "neutral")
+_SKIPPED = "skipped"
+_DEPENDENCY_GATES = ("ecos", DEPENDENCIES)
 _RUNNING = (None, "pending")
 
 
@@ -34,7 +37,7 @@ class Result:
 
 @dataclass(frozen=True, slots=True)
 class Results:
-    """``gates``: ecos's own. ``is_whole``: ecos may read each kind of result."""
+    """``gates``: ecos's own. ``is_whole``: ecos may read each kind of result. What was skipped is no result."""
 
     checks: tuple[Result, ...]
     gates: tuple[Result, ...]
@@ -55,11 +58,19 @@ async def fetch_results(commit: str, remote: RemoteRepository) -> Results:
         Result(status.context, status.state, instant(status.updated_at))
         for status in statuses or ()
     )
+    results = [result for result in results if result.end != _SKIPPED]
     return Results(
-        checks=tuple(result for result in results if not ci.is_gate(result.name)),
-        gates=tuple(result for result in results if ci.is_gate(result.name)),
+        checks=tuple(result for result in results if _counts_as_check(result)),
+        gates=tuple(result for result in results if not _counts_as_check(result)),
         is_whole=checks is not None and statuses is not None,
     )
+
+
+def _counts_as_check(result: Result) -> bool:
+    """Ecos's own checks test no code, and dependencies are judged afresh. But a refused configuration counts."""
+    if not ci.is_gate(result.name):
+        return True
+    return not result.has_passed and result.name not in _DEPENDENCY_GATES
 
 
 async def are_checks_usual(number: int, remote: RemoteRepository) -> bool:
@@ -73,8 +84,9 @@ async def are_checks_usual(number: int, remote: RemoteRepository) -> bool:
 
 
 def _read_newest_runs(runs: list[ci.WorkflowRun]) -> Iterator[Result]:
-    """Yield the newest run of each workflow and event. Earlier ones were often cancelled by it."""
-    oldest_first = sorted(runs, key=lambda run: run.run_number)
+    """Yield the newest run of each workflow and event that was not skipped. It has often cancelled earlier ones."""
+    not_skipped = (run for run in runs if run.conclusion != _SKIPPED)
+    oldest_first = sorted(not_skipped, key=lambda run: run.run_number)
     newest = {(run.workflow_id, run.event): run for run in oldest_first}
     for run in newest.values():
         began = _read_time(run.run_started_at or run.updated_at)

@@ -54,7 +54,7 @@ def _decide_step(due: MergeStepDue, state: State) -> Decision:
     if pinned is None or pinned.stage is not Stage.WAITING:
         return NOTHING
     if due.stage is Stage.WAITING:
-        return Decision((), (MergePull(due.pull, due.item, due.at, due.is_draft),))
+        return Decision((), (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at),))
     return Decision((MergeEnded(due.item, due.pull, due.stage),))
 
 

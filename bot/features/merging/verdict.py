@@ -5,7 +5,7 @@ from enum import Enum, auto
 
 from bot.features.merging.dependencies import ask_gate, list_finished, list_obstacles
 from bot.features.merging.facts import LASTS
-from bot.features.merging.reading import MergeablePull, RemoteRepository, find_remote
+from bot.features.merging.reading import MergeablePull, RemoteRepository, find_remote, is_any_unmet
 from bot.features.merging.results import Results, are_checks_usual, fetch_results
 from bot.frozen import dataclass
 from bot.github.objects import instant
@@ -59,7 +59,7 @@ async def judge(candidate: Candidate, send: Send) -> Stage | Step:
     shown = await remote.fetch_pull(pinned.pull.number) if remote else None
     if remote is None or shown is None or pinned.pull not in state.items:
         return Stage.CLOSED
-    if ending := _find_change(pinned, shown) or _find_ending(candidate):
+    if ending := _find_change(pinned, shown) or await _find_ending(candidate, send):
         return ending
     if not await remote.may_write(candidate.request.by):
         return Stage.NO_RIGHT
@@ -81,18 +81,18 @@ async def judge(candidate: Candidate, send: Send) -> Stage | Step:
 
 
 def _find_change(pinned: PinnedPull, shown: MergeablePull) -> Stage | None:
+    if shown.base_name != pinned.base:  # Also a merge into that branch finishes nothing.
+        return Stage.RETARGETED
     if shown.merged_at:
         return Stage.MERGED
     if shown.state != "open":
         return Stage.CLOSED
     if shown.commit != pinned.head:
         return Stage.NEW_COMMIT
-    if shown.base_name != pinned.base:
-        return Stage.RETARGETED
     return Stage.CONFLICT if shown.mergeable is False else None
 
 
-def _find_ending(candidate: Candidate) -> Stage | None:
+async def _find_ending(candidate: Candidate, send: Send) -> Stage | None:
     """Find what ends the request for this pull request, whatever GitHub shows of it."""
     pinned, audience = candidate.pinned, candidate.audience
     if pinned.stage is not Stage.WAITING:
@@ -102,7 +102,7 @@ def _find_ending(candidate: Candidate) -> Stage | None:
     if candidate.now >= candidate.request.at + LASTS:
         return Stage.EXPIRED
     hoped_for = [*candidate.list_merged(), *candidate.list_waiting_ahead()]
-    if list_obstacles(pinned.pull, hoped_for, audience):
+    if await is_any_unmet(list_obstacles(pinned.pull, hoped_for, audience), audience.state, send):
         return Stage.DEPENDENCY
     stopped = [other.pull for other in candidate.request.pulls if other.pull not in hoped_for]
     return Stage.DEPENDENCY if _needs_any(candidate, stopped) else None

@@ -1,7 +1,7 @@
 """Does the waiting: looks at the pull requests of each request, until one can merge or is stopped."""
 
 from bot.errors import Outage
-from bot.features.merging.facts import MergeReportDue, MergeStepDue
+from bot.features.merging.facts import LASTS, MergeReportDue, MergeStepDue
 from bot.features.merging.verdict import Candidate, Step, judge
 from bot.features.merging.write import is_under_way
 from bot.orchestrator.runtime.context import Context
@@ -40,7 +40,7 @@ async def _advance(item: IssueId, context: Context) -> None:
     """Log the next step of the request for ``item``, if there is one. Raises Outage."""
     state = context.state
     request = MERGE_REQUESTS.of(state).get(item)
-    if request is None or context.upgrading or stands_back(state) or is_under_way(item, state):
+    if request is None or context.upgrading or is_under_way(item, state):
         return
     step = await _find_step(item, request, context) if request.waiting else MergeReportDue(item)
     if step is not None:
@@ -52,16 +52,26 @@ async def _advance(item: IssueId, context: Context) -> None:
 async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> MergeStepDue | None:
     """Raises Outage."""
     state = context.state
-    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting)}
-    # A cancellation or a new dependency may have been written while ecos was away.
-    if not all(context.has_read(Instant(0), repo) for repo in repos if repo in state.repositories):
+    # Only the other ledger would know of a cancellation.
+    is_inherited = request.entry <= context.copied_upto or stands_back(state)
+    is_over = is_inherited or context.now >= request.at + LASTS
+    if not (is_over or _has_read_news(item, request, context)):
         return None
     audience = Audience(state, context.words, context.pages, None, context.now)
     for pinned in request.waiting:
         verdict = await judge(Candidate(request, pinned, audience, context.now), context.send)
+        if is_inherited and verdict is not Stage.MERGED:
+            verdict = Stage.MOVED
         if isinstance(verdict, Stage):
             return MergeStepDue(item, request.at, pinned.pull, verdict)
         if verdict is not Step.WAIT:
             is_draft = verdict is Step.MARK_READY
-            return MergeStepDue(item, request.at, pinned.pull, Stage.WAITING, is_draft)
+            return MergeStepDue(item, request.at, pinned.pull, Stage.WAITING, is_draft, context.now)
     return None
+
+
+def _has_read_news(item: IssueId, request: MergeRequest, context: Context) -> bool:
+    """Tell whether ecos has read what was written while it was away, such as a cancellation or a dependency."""
+    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting)}
+    known = [repo for repo in repos if repo in context.state.repositories]
+    return all(context.has_read(Instant(0), repo) for repo in known)

@@ -23,7 +23,7 @@ from bot.github.writes.classify import (
     classify,
     failure,
 )
-from bot.github.writes.task import Performed, Postponed, Result, Task
+from bot.github.writes.task import Performed, Result, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogText
@@ -38,8 +38,8 @@ from bot.state.pending import Pending
 from bot.vocabulary import Duration, Index, Instant, IssueId
 from bot.work.closing import Closer, closings
 
-LONGEST_LOOK = Duration(30_000)
-"""If the reads before a write take longer, as after a sleep, they are done again."""
+STEP_LASTS = Duration(60_000)
+"""A write is sent only so long after its step was judged. After a sleep or a restore, the watcher decides anew."""
 _MARK_READY = (
     "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
 )
@@ -53,6 +53,7 @@ class MergePull(Action):
     asked: IssueId
     at: Instant
     is_draft: bool = False
+    judged_at: Instant = Instant(0)
 
 
 @kind("merge-outcome")
@@ -100,8 +101,8 @@ async def _perform(task: Task) -> Result:
         return _end_with(verdict)
     if call is None or verdict is not (Step.MARK_READY if action.is_draft else Step.MERGE):
         return Performed(status=0, already=True)
-    if times[-1] - candidate.now > LONGEST_LOOK:
-        return Postponed("GitHub was slow to answer", times[-1], task.tries.uncertain, usual=True)
+    if times[-1] > action.judged_at + STEP_LASTS:
+        return Performed(status=0, already=True)
     return await (_send_ready(task, call) if action.is_draft else _send_merge(task, call))
 
 

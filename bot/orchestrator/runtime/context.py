@@ -98,7 +98,7 @@ class Context:
         self.limits = limits
         self.crews, self.session = ports.crews, ports.session
         self.warn, self.library, self.as_user = ports.warn, ports.library, ports.as_user
-        self.lookout = ports.lookout
+        self.lookout, self.copied_upto = ports.lookout, ports.copied_upto
         self.fence: Fence | None = None
         self.since = Instant(0)
         self.inbounds: dict[str, Inbound] = {}

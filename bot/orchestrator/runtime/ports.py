@@ -17,7 +17,7 @@ from bot.record.payload import Payload
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import Contents
 from bot.state.model import State
-from bot.vocabulary import Instant
+from bot.vocabulary import Index, Instant
 
 
 def _warn(text: str) -> None:
@@ -38,6 +38,7 @@ class Ports:
     ``machine``: the machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept.
     ``as_user``: ``github`` has a user's token. ``attributed`` does to a webhook what ``Attributed`` does to an answer.
     ``pages``: the address of GitHub's web pages. ``lookout``: the one to which ``github`` shows comments.
+    ``copied_upto``: the last entry that ``history`` has from a backup or another copy.
     """
 
     now: Callable[[], Instant]
@@ -54,3 +55,4 @@ class Ports:
     attributed: Callable[[bytes], bytes] = lambda payload: payload
     pages: str = "https://github.com"
     lookout: Lookout = field(default_factory=Lookout)
+    copied_upto: Index = Index(0)

@@ -6,7 +6,7 @@ from bot.frozen import dataclass
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.vocabulary import Instant, IssueId
+from bot.vocabulary import Index, Instant, IssueId
 
 
 class Stage(StrEnum):
@@ -28,6 +28,7 @@ class Stage(StrEnum):
     DEPENDENCY = "dependency"
     CANCELLED = "cancelled"
     EXPIRED = "expired"
+    MOVED = "moved"
     TURNED_OFF = "turned-off"
 
 
@@ -51,7 +52,8 @@ class PinnedPull:
 class MergeRequest:
     """``by`` wrote it ``at`` that time. ``pulls`` are in merge order.
 
-    ``despite_checks``: neither a failed check nor the lack of checks stops it.
+    ``despite_checks``: neither a failed check nor the lack of checks stops it. ``entry``: the entry of the log that
+    stored it.
     """
 
     by: Actor
@@ -59,6 +61,7 @@ class MergeRequest:
     pulls: tuple[PinnedPull, ...]
     despite_checks: bool = False
     is_reported: bool = False
+    entry: Index = Index(0)
 
     @property
     def waiting(self) -> tuple[PinnedPull, ...]:

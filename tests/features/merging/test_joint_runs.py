@@ -82,6 +82,16 @@ def test_a_request_waits_for_that_run(end, stage):
     assert list_stages(harness) == ["merged", stage]
 
 
+def test_a_request_links_the_run_that_ecos_may_not_repeat():
+    harness, _, second = deliver_two(polls=False)
+    harness.finish(acts.MergePull, API)
+    harness.settle()
+    request_merge(harness, second)
+    (row,) = harness.ask(ListMerge(second, only_request=True)).request
+    assert row.stage == "waiting"
+    assert f"Press Re-run: https://github.com/gerivdb/{WEB}/actions/runs/" in row.note
+
+
 def test_nothing_joins_a_pull_request_that_waits_to_be_merged():
     harness = JointHarness()
     harness.add(API)
@@ -108,3 +118,36 @@ def test_a_repair_outside_a_joint_run_is_stopped():
     repair = harness.job(lasting=3600)
     request_merge(harness, pull)
     assert harness.beat(repair).stop is Ending.STOPPED
+
+
+@pytest.mark.parametrize("together", [False, True])
+def test_a_repair_waits_until_the_request_has_ended(together):
+    if together:
+        harness = JointHarness()
+        pull = harness.join(harness.job())
+    else:
+        harness, pull = RunHarness(), f"WAZAA#{NUMBER}"
+        harness.deliver(harness.job())
+    harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", place(pull).number))
+    harness.settle()
+    request_merge(harness, pull)
+    harness.says("anna", pull, "/ecos repair")
+    assert harness.next().job is None
+    harness.ask(RequestMerge(pull, cancel=True))
+    assert harness.job().turn
+
+
+def test_an_issue_that_was_held_begins_the_next_round_after_the_merge():
+    harness = JointHarness(polls=True)
+    harness.add(API)
+    harness.settle()
+    ref = place(harness.join(harness.job()))
+    harness.act(acts.SetStatus("anna", ref.repo, "ci", "pending", ref.number))
+    harness.settle()
+    request_merge(harness, harness.plan)
+    assert harness.next().job is None
+    harness.act(acts.SetStatus("anna", ref.repo, "ci", "success", ref.number))
+    harness.settle()
+    harness.settle()
+    assert list_stages(harness) == ["merged"]
+    assert harness.job().joint

@@ -101,6 +101,16 @@ def test_failed_checks_need_the_explicit_word():
     assert desk.list_merged() == ALL
 
 
+@pytest.mark.parametrize(
+    ("name", "stage"), [("configuration", "checks-failed"), ("dependencies", "merged")]
+)
+def test_of_its_own_checks_it_judges_only_the_dependencies_afresh(name, stage):
+    desk, ref = Desk(), place(FIRST)
+    desk.act(acts.SetStatus("anna", ref.repo, f"ecos / {name}", "failure", ref.number))
+    desk.merge(FIRST)
+    assert desk.list_stages(FIRST) == [stage]
+
+
 def test_no_checks_pass_only_where_other_pull_requests_have_none():
     desk = Desk()
     desk.end_checks("WAZAA#30")
@@ -133,8 +143,11 @@ def test_an_app_needs_to_write_contents(draft):
     assert "contents: write" in desk.read_last_comment(FIRST)
 
 
-def test_a_squash_gets_both_texts():
-    desk = Desk(store=build_store(merge_methods=("squash", "rebase")))
+@pytest.mark.parametrize(
+    "settings", [{"merge_methods": ("squash", "rebase")}, {"needs_linear_history": True}]
+)
+def test_without_merge_commits_it_squashes_with_both_texts(settings):
+    desk = Desk(store=build_store(**settings))
     desk.merge(FIRST)
     store = desk.world.store
     made = store.commits[store.issues[desk.id(FIRST)].branch.merged]

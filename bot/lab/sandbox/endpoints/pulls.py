@@ -48,6 +48,9 @@ def merge(call: Call) -> Outcome:
         raise Refusal(409, "Head branch was modified. Review and try the merge again.")
     if method not in call.repo.merge_methods:
         raise Refusal(405, f"The method {method} is not allowed on this repository.")
+    is_linear = call.repo.needs_linear_history and branch.into == call.repo.default_branch
+    if method == "merge" and is_linear:
+        raise Refusal(405, "This branch must not contain merge commits.")
     base = tip_of(store, Ref(pull.at.repo, branch.into))
     if base != branch.base and has_just_moved(store, base, call.now):
         raise Refusal(405, "Base branch was modified. Review and try the merge again.")
@@ -68,16 +71,24 @@ def merge(call: Call) -> Outcome:
 
 
 def list_rules(call: Call) -> Outcome:
-    """One ruleset for the default branch holds all required checks. Another branch has no rules."""
+    """One ruleset for the default branch holds all rules. Another branch has no rules."""
     check_plan(call.store, call.repo.id)
     required = call.store.required.get(call.repo.id, ())
-    if not required or call.args["branch"] != call.repo.default_branch:
+    if call.args["branch"] != call.repo.default_branch:
         return Outcome(200, [])
-    rule = {
-        "type": "required_status_checks",
+    ruleset = {
         "ruleset_source_type": "Repository",
         "ruleset_source": str(call.store.full_name(call.repo)),
         "ruleset_id": call.repo.id,
+    }
+    rules = (
+        [{"type": "required_linear_history", **ruleset}] if call.repo.needs_linear_history else []
+    )
+    if not required:
+        return Outcome(200, rules)
+    rule = {
+        "type": "required_status_checks",
+        **ruleset,
         "parameters": {
             "strict_required_status_checks_policy": False,
             "do_not_enforce_on_create": False,
@@ -87,7 +98,7 @@ def list_rules(call: Call) -> Outcome:
             ],
         },
     }
-    return Outcome(200, [rule])
+    return Outcome(200, [rule, *rules])
 
 
 def list_of_commit(call: Call) -> Outcome:

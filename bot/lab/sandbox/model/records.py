@@ -55,7 +55,8 @@ class User:
 @dataclass(frozen=True, slots=True)
 class Repository:
     """``is_strict``: a pull request must be up to date with the default branch. ``admins_pass``: its rules do not
-    bind administrators, as is the default for branch protection.
+    bind administrators, as is the default for branch protection. ``needs_linear_history``: that branch takes no
+    merge commit.
     """
 
     id: RepoId
@@ -71,6 +72,7 @@ class Repository:
     has_issues: bool = True
     merge_methods: tuple[str, ...] = MERGE_METHODS
     is_strict: bool = False
+    needs_linear_history: bool = False
     admins_pass: bool = False
 
 

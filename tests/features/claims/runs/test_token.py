@@ -1,6 +1,7 @@
 """The token of one issue, over HTTP with a running bot."""
 
 from datetime import datetime
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -12,7 +13,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import END, ENROLL, NEXT
 from bot.messaging.tokens import OPERATOR
 from bot.operations import OPERATIONS
-from bot.record.clients import Ending
+from bot.record.clients import Ending, Grant
 from tests.cli.living import lived_in, sandbox, settled
 from tests.features.claims.harness import grant_of
 from tests.features.claims.runs.crew import PROFILE, RunHarness
@@ -69,6 +70,16 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
             ("runs.end", {"profile": "coder", "token": job.token, "ending": "quota"}),
         ):
             assert "for one issue" in (await call(token, method, **params))["error"]["message"]
+        agent = await replica.bot.messaging.tokens.add(Grant("coder", agent=True))
+        assert "result" in await call(agent, "work.context", item=item)
+        for caller, method in product((agent, token), ("merge.list", "merge.request")):
+            assert (
+                "needs the terminal" in (await call(caller, method, item=item))["error"]["message"]
+            )
+            called = await call(caller, "tools/call", "/mcp", name=method, arguments={"item": item})
+            assert "there is no tool" in str(called)
+        offered = (await call(agent, "tools/list", "/mcp"))["result"]["tools"]
+        assert not any("merge" in tool["name"] for tool in offered)
         refused = await call(token, "tools/call", "/mcp", name="release", arguments={"item": item})
         assert "there is no tool" in str(refused)
         listed = (await call(token, "tools/list", "/mcp"))["result"]["tools"]

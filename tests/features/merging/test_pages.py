@@ -1,0 +1,49 @@
+"""The way from the review to the merge on the dashboard."""
+
+import re
+from dataclasses import replace
+
+from bot.dashboard.pages import merging
+from bot.dashboard.web import Dashboard
+from bot.lab.sandbox import acts
+from tests.dashboard.visitor import SETTINGS, Visitor, parts_of
+from tests.features.merging.desk import MERGING, SECOND, Desk
+
+
+def locate(kind, desk):
+    return f"/{kind}/gerivdb/{desk.plan.replace('#', '/')}"
+
+
+def test_a_commit_that_arrives_during_the_review_leads_back_to_it():
+    desk = Desk()
+    anna = Visitor(desk, "anna")
+
+    def read_review():
+        return re.findall('href="(/merge/.*?)"', anna.html(locate("review", desk)))[0]
+
+    link = read_review()
+    assert 'name="shown"' in anna.html(link)
+    desk.do(acts.Push, SECOND)
+    desk.settle()
+    assert [row["item"] for row in anna.json(link)["unreviewed"]] == [f"gerivdb/{SECOND}"]
+    assert 'name="shown"' not in anna.html(link)
+    assert f'href="{locate("review", desk)}"' in anna.html(link)
+    assert 'name="shown"' in anna.html(read_review())
+
+
+def test_only_the_operator_turns_merging_on(tmp_path, monkeypatch):
+    monkeypatch.setattr(merging, "POLICY_LOOKS", 0)
+    desk, file = Desk(polls=True, policy=replace(MERGING, merge=False)), tmp_path / "ecosystem.yml"
+    file.write_text("owners: [gerivdb]\n")
+    page, parts = locate("merge", desk), replace(parts_of(desk), policy_file=file)
+
+    def visit(operator):
+        settings = replace(SETTINGS, operators=(operator,))
+        return Visitor(desk, "anna", Dashboard(settings, parts, b"key"))
+
+    assert "Turn merging on" not in visit("tom").html(page)
+    assert visit("tom").post(page, do="turn-on").status_code == 403
+    assert "merge" not in file.read_text()
+    assert "can act as you" in visit("anna").html(page)
+    assert visit("anna").post(page, do="turn-on").status_code == 303
+    assert file.read_text() == "owners: [gerivdb]\nmerge: true\n"
