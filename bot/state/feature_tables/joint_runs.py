@@ -89,6 +89,21 @@ def list_needed_pulls(pull: IssueId, state: State) -> list[IssueId]:
     return sorted({need for member in list_members(pull, state).values() for need in member.needs})
 
 
+def may_need_unmerged_work(pull: IssueId, state: State) -> bool:
+    """Tell whether ``pull`` may have a commit that was built on an unmerged pull request.
+
+    A running attempt counts, since its runner pushes before it reports that the issue has joined.
+    """
+    plans = {member.plan for member in list_members(pull, state).values()}
+    return any(
+        not has_state(need, ItemState.MERGED, state)
+        for plan in plans
+        for issue, member in list_run_members(plan, state).items()
+        if issue.repo == pull.repo and member.pull in (pull, None)
+        for need in member.needs
+    )
+
+
 def find_time_of_basis(pull: IssueId, state: State) -> Instant:
     """Find when the last pull request that ``pull`` was built on was merged. CI that began earlier proves nothing.
 

@@ -8,7 +8,7 @@ from bot.frozen import dataclass
 from bot.record.text import Span
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, Holder, closed_by, closers
-from bot.state.feature_tables.joint_runs import MEMBERS, list_members
+from bot.state.feature_tables.joint_runs import MEMBERS, list_members, may_need_unmerged_work
 from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -115,9 +115,12 @@ def is_agents(pull: IssueId, state: State) -> bool:
 
 
 def failures(pull: IssueId, state: State) -> list[Cause]:
-    """Return the failed checks that a push can repair. The others wait for CI or for the base."""
+    """Return the failed checks that a push can repair. The others wait for CI, the base or a dependency."""
+    runs = [*failed_runs(pull, state)]
+    if runs and may_need_unmerged_work(pull, state):
+        return []
     found = []
-    for run in failed_runs(pull, state):
+    for run in runs:
         blame, check = blame_failure(run), f"{run.workflow}:{run.commit}"
         if blame is Blame.WORK:
             found.append(Cause(f"run:{check}", Flaw.FAILED, run.at))

@@ -61,6 +61,23 @@ def test_a_failure_is_the_works_only_after_one_run_on_the_merged_dependency():
     assert len(list_reruns(harness)) == 1
 
 
+def test_ci_that_fails_before_the_runner_reports_its_push_starts_no_repair():
+    harness = JointHarness()
+    harness.join(harness.job())
+    harness.add(WEB)
+    harness.settle()
+    pull = harness.join(harness.job())
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    dependent = harness.job()
+    harness.join(dependent, reports=False)
+    end_build(harness, pull, "failure")
+    assert harness.next(2).job is None
+
+    harness.end(dependent, Ending.CRASHED)
+    assert harness.job(2).needs_repair == ("checks-failed",)
+
+
 def test_an_app_without_the_right_links_the_run():
     harness, _, second = deliver_two(polls=False)
     harness.finish(acts.MergePull, API)
