@@ -176,6 +176,9 @@ async def _judge(verb: str, viewer: Viewer, request: Request) -> str:
     draft = OPEN.of(viewer.audience.state).get(name)
     if draft is None or (draft.item, draft.body) != (item, shown):
         raise UserMistake(_CHANGED)
+    if verb == "approve" and (choice := request.form.get("together")):
+        # First, since a runner may take the issues as soon as they are filed.
+        await _choose_together(item, viewer, request.parts, together=choice == "yes")
     await _submit(viewer, request, CommandSubmitted(item, viewer.user, (verb, name), shown))
     return "/"
 

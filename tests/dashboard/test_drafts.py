@@ -9,6 +9,7 @@ from bot.features.sessions.yjs.store import Store
 from bot.lab.sandbox import acts
 from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.payload import Received
+from bot.state.feature_tables.joint_runs import runs_together
 from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
@@ -57,6 +58,26 @@ def test_a_split_is_filed_only_as_it_was_shown(by_key: bool) -> None:
     assert anna.post(APPROVE, **form_in(page, APPROVE)).status_code == 303
     site.settle()
     assert [one.title for one in site.filed()][2:] == ["Page on slow agents"]
+
+
+def test_only_the_operator_chooses_at_the_approval_that_the_issues_run_together():
+    site = split()
+    site.tell("/ecos track")
+    site.act(acts.SetRole("anna", WAZAA, "rita", Permission.WRITE))
+    site.settle()
+    operator, rita = with_key(site), Visitor(site, "rita")
+    page = operator.html(site.page())
+    form = form_in(page, APPROVE) | {"together": "yes"}
+    assert 'name="together"' in page
+
+    ritas_page = rita.html(site.page())
+    assert 'name="together"' not in ritas_page
+    assert rita.post(APPROVE, **form_in(ritas_page, APPROVE), together="yes").status_code == 403
+
+    assert operator.post(APPROVE, **form).status_code == 303
+    assert runs_together(site.id(HERE), site.state)
+    site.settle()
+    assert site.filed()
 
 
 @long

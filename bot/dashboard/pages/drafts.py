@@ -11,6 +11,7 @@ from markdown_it.token import Token
 
 from bot.dashboard.actions import target
 from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
+from bot.dashboard.starting.offers import offer_together
 from bot.dashboard.threads import in_thread
 from bot.dashboard.translation import message
 from bot.features.drafts.handlers import JUDGING
@@ -38,6 +39,7 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
         and not is_outdated(draft, audience.state, audience.words)
     )
     item, text = viewer.item(draft.item), audience.words(draft.body) if shown else None
+    is_split = draft.purpose is Purpose.SPLIT
     return {
         "draft": name,
         "item": item,
@@ -47,6 +49,7 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
         "url": f"{item['url']}#issuecomment-{draft.comment}" if draft.comment else item["url"],
         "text": text,
         "can_approve": can_be_approved(draft.purpose, text or ""),
+        "together": await offer_together(viewer, draft.item) if is_split else None,
         "version": draft.body if text else None,
         **await in_thread(_shown, text or "", draft.purpose, audience.pages),
     }

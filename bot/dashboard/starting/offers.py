@@ -32,6 +32,13 @@ async def may_run(viewer: Viewer, repo: RepoId) -> bool:
     return viewer.operates and await viewer.may(Permission.TRIAGE, repo)
 
 
+async def offer_together(viewer: Viewer, item: IssueId) -> bool | None:
+    """Tell whether the plan ``item`` runs together. Return ``None`` if it is no plan, or the viewer may not choose."""
+    if is_plan(item, viewer.audience.work) and await may_run(viewer, item.repo):
+        return runs_together(item, viewer.audience.state)
+    return None
+
+
 async def act_as_operator(parts: Parts) -> Caller:
     """Return the caller that the terminal is. It sees everything: check the viewer's rights first."""
     return await caller_of(OPERATOR, parts.kept(_build_access), parts.calls.ports)
@@ -44,7 +51,7 @@ def _build_access(parts: Parts) -> Access:
 async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> Data:
     """``splitting``: a proposal is being written, with ``progress``. ``proposal``: the page of one that waits.
 
-    ``together``: the present choice for a plan, and ``None`` for any other issue.
+    ``together``: see :func:`offer_together`.
     """
     state = viewer.audience.state
     may_act = is_workable(item, state) and await viewer.may(Permission.TRIAGE, item.repo)
@@ -56,7 +63,7 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         "track": may_act and item not in viewer.audience.work.masters,
         "split": may_act and not (shown or is_splitting),
         "run": has_work_to_run and await may_run(viewer, item.repo),
-        "together": runs_together(item, state) if is_plan(item, viewer.audience.work) else None,
+        "together": await offer_together(viewer, item),
         "splitting": is_splitting,
         "progress": asdict(find_progress(unwritten[0])) if unwritten else None,
         "proposal": f"/drafts/{shown[0]}" if shown else None,
