@@ -24,6 +24,7 @@ from bot.cli.lab.stories import (
     RUN,
     SHOWCASE,
     TEAM,
+    TOGETHER,
     read_story,
     story_path,
     wrong_story,
@@ -46,8 +47,8 @@ from bot.lab.demo.run import DemoRun, Variant, demo_run, journal_of, ledger_of
 from bot.lab.demo.sabotage import NAMES, Sabotage
 from bot.lab.demo.scenes import Scene, as_written, in_haste
 from bot.lab.demo.team import Team
-from bot.lab.runs import night
-from bot.lab.runs.lab import MACHINE, run_lab
+from bot.lab.runs import night, together
+from bot.lab.runs.lab import MACHINE, Lab, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
@@ -87,7 +88,16 @@ class DemoOptions:
 
     @property
     def has_runner(self) -> bool:
-        return self.is_night or self.story.resolve() == story_path(RUN).resolve()
+        return self.has_laptop or self.story.resolve() == story_path(RUN).resolve()
+
+    @property
+    def has_laptop(self) -> bool:
+        """Whether ecos polls with a personal token, unless --poll says otherwise."""
+        return self.is_night or self.is_together
+
+    @property
+    def is_together(self) -> bool:
+        return self.story.resolve() == story_path(TOGETHER).resolve()
 
     @property
     def is_night(self) -> bool:
@@ -98,7 +108,9 @@ class DemoOptions:
 @click.option("--once", is_flag=True, help="Play, check the result, and end.")
 @json_option("Print the audit as one JSON object.")
 @click.option(
-    "--story", metavar="FILE", help="Play `ecosystem`, `agents`, `run`, `night`, `first` or a file."
+    "--story",
+    metavar="FILE",
+    help="Play `ecosystem`, `agents`, `run`, `together`, `night`, `first` or a file.",
 )
 @click.option("--sabotage", type=click.Choice(NAMES), help="Break ecos on purpose.")
 @click.option("--chaos", type=int, metavar="SEED", help="Inject faults, and compare the results.")
@@ -238,17 +250,13 @@ async def _give(programme: DemoOptions) -> int:
 async def _run_agents(programme: DemoOptions) -> int:
     """Play and audit a story of ``ecos run``, and return the exit code."""
     stop, story, began = stop_event(), read_story(programme.story), time.monotonic()
-    poll = programme.poll or (PollAs.TOKEN if programme.is_night else None)
+    poll = programme.poll or (PollAs.TOKEN if programme.has_laptop else None)
     variant = Variant(dashboard=not programme.once, poll=poll, crews=programme.crews)
     with _folder(programme.keep) as folder, ExitStack() as stack:
         async with run_lab(folder, story, variant, programme.port) as lab:
             audience = lab.stage
-            plan = (
-                night.Night(lab, _tell)
-                if programme.is_night
-                else Plan(lab, _tell, not programme.once)
-            )
-            _tell(night.SCRIPTED if programme.is_night else SCRIPTED)
+            plan, introduction = _choose_script(programme, lab)
+            _tell(introduction)
             if not programme.once:
                 stack.enter_context(_announced(programme, folder, audience))()
                 if not programme.is_night:
@@ -268,6 +276,17 @@ async def _run_agents(programme: DemoOptions) -> int:
                 _tell("The pages stay open. Ctrl-C ends it.")
                 await _unless(stop, audience.bot.broken())
     return 0 if report.holds else 1
+
+
+def _choose_script(
+    programme: DemoOptions, lab: Lab
+) -> tuple[Plan | night.Night | together.Together, str]:
+    """Return what plays the story, and the words that say which parts are scripted."""
+    if programme.is_night:
+        return night.Night(lab, _tell), night.SCRIPTED
+    if programme.is_together:
+        return together.Together(lab, _tell, not programme.once), together.SCRIPTED
+    return Plan(lab, _tell, not programme.once), SCRIPTED
 
 
 def _announced(

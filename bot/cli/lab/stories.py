@@ -17,6 +17,8 @@ RUN = "run"
 """After the acts of this story, ``ecos run`` works through its plan."""
 NIGHT = "night"
 """In the repositories of this story, ``ecos run`` works through outages."""
+TOGETHER = "together"
+"""After the acts of this story, its plan runs together and is merged."""
 _OURS = Path(__file__).parents[2] / "lab" / "sandbox" / "stories"
 
 

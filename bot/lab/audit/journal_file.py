@@ -141,9 +141,9 @@ class Journal:
     def _bodies(self, effect: Json, at: int, *, ours: bool) -> None:
         if effect["kind"] in ("issue-opened", "issue-edited"):
             place = (effect["repo"], effect["number"])
-            self.bodies.setdefault(place, []).append(
-                Body(at, _SEAL.sub("", effect["content"]), ours)
-            )
+            bodies, text = self.bodies.setdefault(place, []), _SEAL.sub("", effect["content"])
+            by_runner = bool(bodies) and _is_appended_by_runner(bodies[-1].text, text)
+            bodies.append(Body(at, text, ours and not by_runner))
 
     def _changed(self, effect: Json, *, by_bot: bool) -> None:
         kind, number = effect["kind"], effect["id"]
@@ -207,6 +207,11 @@ class Journal:
             self.native = {one for one in self.native if one[:2] != edge[:2]}
         self.native.add(edge)
         return edge
+
+
+def _is_appended_by_runner(before: str, after: str) -> bool:
+    """Tell whether a description got one more issue's section. The runner may have the same token as the bot."""
+    return after.startswith(before) and "<!-- ecos-run:agent " in after.removeprefix(before)
 
 
 def is_ours(line: Json, bot: str) -> bool:

@@ -43,6 +43,7 @@ from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.limits import Limits
+from bot.lab.sandbox.model.records import Permissions
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story, StoryAct
@@ -61,6 +62,8 @@ STILL_S = 60.0
 PORTS_TRIED = 50
 LATE_LISTING = Duration(15_000)
 """The most by which a delivery is listed late under chaos. Up to three looks of the bot pass over it."""
+MERGE_PERMISSIONS: Permissions = {"contents": "write", "actions": "write"}
+"""What the owner of an App adds so that it can merge, and run workflows again."""
 
 
 Box = Callable[[int], AbstractAsyncContextManager[shell.Sandbox]]
@@ -208,7 +211,11 @@ async def demo_run(
     clock = Clock(story.starts)
     faults = chaos.faults if chaos else NO_FAULTS
     allowance = variant.allowance or Limits().faster(FASTER)
-    world = World(seed(story, Identity(APP_ID, public_half(key), SECRET)), faults, allowance)
+    policy = policy_of(story)
+    identity = Identity(APP_ID, public_half(key), SECRET)
+    if policy.merge:
+        identity = replace(identity, permissions={**identity.permissions, **MERGE_PERMISSIONS})
+    world = World(seed(story, identity), faults, allowance)
     if chaos:
         world.list_deliveries_late(LATE_LISTING)
     async with AsyncExitStack() as stack:
@@ -224,7 +231,7 @@ async def demo_run(
             data_dir=folder,
             host="127.0.0.1",
             port=0,
-            policy=policy_of(story),
+            policy=policy,
             crews=variant.crews or CrewSettings(crew_python()),
             research=stand_ins_at(box.url),
         )

@@ -1,5 +1,6 @@
-"""The scripted CI: one workflow that lints each new commit of a default branch or a pull request."""
+"""The scripted CI: one workflow that checks each new commit of a default branch or a pull request."""
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from bot.lab.runs.lab import USER, Lab
@@ -9,14 +10,16 @@ from bot.lab.sandbox.model.check_records import NEVER_STARTED
 from bot.lab.sandbox.model.commits import tip
 from bot.vocabulary import RepoId
 
-WORKFLOW = "lint"
 UNTIDY = "UNTIDY"
-"""The workflow fails while a file has this word."""
+"""The linter fails while a file has this word."""
 
 
 @dataclass(slots=True)
 class ScriptedCi:
     lab: Lab
+    workflow: str = "lint"
+    find_errors: Callable[[RepoId, str], list[str]] | None = None
+    """What the workflow does with a commit, in place of the linter."""
     starts_jobs: bool = True
     slow: set[str] = field(default_factory=set)
     """The issues whose pull requests get no result for now."""
@@ -39,9 +42,13 @@ class ScriptedCi:
             if commit not in self.results or commit in waiting:
                 self._run_job(repo, number, commit)
 
-    def _run_job(self, repo: RepoId, number: int | None, commit: str) -> None:
+    def _lint(self, repo: RepoId, commit: str) -> list[str]:
         files = self.lab.git.git.files(repo, commit)
-        errors = [f"{path} is untidy" for path in files if UNTIDY.encode() in files[path]]
+        return [f"{path} is untidy" for path in files if UNTIDY.encode() in files[path]]
+
+    def _run_job(self, repo: RepoId, number: int | None, commit: str) -> None:
+        find_errors = self.find_errors or self._lint
+        errors = find_errors(repo, commit)
         conclusion = "failure" if errors else "success"
         if not self.starts_jobs:
             conclusion = NEVER_STARTED
@@ -49,4 +56,6 @@ class ScriptedCi:
         store = self.lab.stage.world.store
         name = store.full_name(store.repositories[repo])
         printed = "\n".join(errors) or None
-        self.lab.act(acts.EndWorkflow(USER, name, WORKFLOW, conclusion, number, summary=printed))
+        self.lab.act(
+            acts.EndWorkflow(USER, name, self.workflow, conclusion, number, summary=printed)
+        )

@@ -16,6 +16,7 @@ import asyncio
 import json
 import sys
 import time
+from asyncio.subprocess import DEVNULL, PIPE, STDOUT
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
@@ -121,6 +122,13 @@ class Lab:
         self.stage.box.touched()
         return effect
 
+    def skip(self, milliseconds: int) -> None:
+        """Put the clock of GitHub and the bot forward."""
+        stage = self.stage
+        stage.clock.leap(Instant(stage.clock() + milliseconds))
+        stage.run.bot.shell.roused()
+        stage.run.bot.claims.backlog.waiting.wake()
+
     def open(self, repository: str, title: str, body: str = "", by: str = USER) -> str:
         """Open an issue, and return its name, such as ``shop/api#1``."""
         repo = RepoName(OWNER, repository)
@@ -194,6 +202,26 @@ class Lab:
         finally:
             await process.stop(GRACE_S)
             await cancel(reading)
+
+    @asynccontextmanager
+    async def command(self, *arguments: str) -> AsyncIterator[asyncio.Task[tuple[int, str]]]:
+        """Run a command of ecos until the block ends. The task returns its exit code and its output."""
+        command = (sys.executable, "-m", "bot", *arguments)
+        process = await asyncio.create_subprocess_exec(
+            *command, env=self.environment(), stdin=DEVNULL, stdout=PIPE, stderr=STDOUT
+        )
+
+        async def read_result() -> tuple[int, str]:
+            output, _ = await process.communicate()
+            return await process.wait(), output.decode(errors="replace")
+
+        reading = asyncio.create_task(read_result())
+        try:
+            yield reading
+        finally:
+            if process.returncode is None:
+                process.kill()
+            await reading
 
     async def until(
         self, condition: Callable[[], object], *runners: Runner, glance: float = GLANCE_S

@@ -118,7 +118,7 @@ class Night:
         store = self.lab.stage.world.store
         names = [store.full_name(repo).name for repo in store.repositories.values()]
         for number in range(self.size.issues):
-            self._skip(1_000)  # Issues start in the order of their age.
+            self.lab.skip(1_000)  # Issues start in the order of their age.
             item = self.lab.open(names[number % len(names)], f"Chore {number + 1}")
             self.lab.scripts.set(item, Step(seconds=WORK_SECONDS))
             self._issues.append(item)
@@ -142,16 +142,16 @@ class Night:
         await self._work_until(self._find_next_try)
         await self._expect_brief("while the gateway is down", _PAUSED, _RED_BASE, maybe=_NO_CI)
         while (next_try := self._find_next_try() or clock()) < end:
-            self._skip(next_try - clock())
+            self.lab.skip(next_try - clock())
             await self._work_until(self._find_next_try)
-        self._skip(end - clock())
+        self.lab.skip(end - clock())
         lab.scripts.hold_agents(is_held=True)
         lab.scripts.set_gateway(is_up=True)
         self.tell("The gateway is back")
         self._starts.append(lab.scripts.count_refused_starts() - before)
         if self._starts[-1] > MOST_STARTS * self.size.slots:
             self._failures.append(f"an outage cost {self._starts[-1]} starts of the agent")
-        self._skip(next_try - clock())
+        self.lab.skip(next_try - clock())
 
     def _find_next_try(self) -> Instant | None:
         """Return the end of the profile's pause, once no attempt runs any more."""
@@ -210,16 +210,10 @@ class Night:
                 last_work = time.monotonic()
             elif skips_waits and time.monotonic() > last_work + IDLE_SECONDS:
                 last_work = time.monotonic()
-                self._skip(MINUTE)
+                self.lab.skip(MINUTE)
             return condition()
 
         await self.lab.until(is_met, self._runner, glance=GLANCE_SECONDS)
-
-    def _skip(self, milliseconds: int) -> None:
-        stage = self.lab.stage
-        stage.clock.leap(Instant(stage.clock() + milliseconds))
-        stage.run.bot.shell.roused()
-        stage.run.bot.claims.backlog.waiting.wake()
 
     async def _expect_brief(self, when: str, *causes: str, maybe: str = "") -> None:
         """Check that ``ecos brief`` comes to have one line for each of ``causes``, and none for another outage."""

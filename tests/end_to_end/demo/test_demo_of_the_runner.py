@@ -1,4 +1,4 @@
-"""``ecos demo --story run``."""
+"""The stories of ``ecos demo`` in which ``ecos run`` works."""
 
 import asyncio
 import subprocess
@@ -73,3 +73,13 @@ def test_night_of_outages_ends_with_28_green_pull_requests_and_two_questions():
     assert found["failures"] == [], ended.stderr
     assert (found["green"], found["questions"]) == (28, 2)
     assert 0 < found["starts_during_outages"][0] <= 3 * 10
+
+
+@pytest.mark.long
+def test_twelve_issues_are_reviewed_once_and_merged_in_four_pull_requests():
+    ended = demo("--story", "together", "--once", "--json")
+
+    found = report(ended)
+    assert found["failures"] == [], ended.stderr
+    assert ended.returncode == 0
+    assert (found["closed"], found["pull_requests"], found["green_after_merges"]) == (12, 4, 4)

@@ -1,6 +1,6 @@
 // Signs in at an address with a key, and then follows one line of JSON after another from standard input.
 // A line has a page, and steps [role, beginning of the name, text to type]. The answer says whether all were there.
-// A step with the role "text" only looks for it.
+// A step with the role "text" only looks for it. One with "combobox" chooses the option that has its text.
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 
@@ -19,7 +19,8 @@ async function follow(path, steps) {
     const control = (role === "text" ? page.getByText(pattern) : page.getByRole(role, { name: pattern })).first();
     if (!(await control.count())) return false;
     if (role === "text") continue;
-    await (text ? control.fill(text) : Promise.all([page.waitForEvent("load"), control.click()]));
+    if (role === "combobox") await control.selectOption({ label: text });
+    else await (text ? control.fill(text) : Promise.all([page.waitForEvent("load"), control.click()]));
   }
   return true;
 }

@@ -83,3 +83,39 @@ async def test_from_a_wheel_to_a_finished_plan(chromium, installed, laptop):
         await click(f"issues/noor/core/{number}", ("button", "Run"))
         await up.until(lambda: len(laptop.list_pulls("core")) == 2)
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
+
+
+async def test_a_plan_runs_together_is_reviewed_once_and_merged(chromium, laptop):
+    laptop.act(acts.OpenIssue, "core", "Harvest diary", PLAN)
+    review = "review/noor/core/1"
+
+    async with (
+        laptop.up("--yes", "--adopt", "--agent", AGENT) as up,
+        browsing(chromium, await up.says("Dashboard: ")) as click,
+    ):
+        await click("", ("button", "Track"))
+        await click("", ("button", "Split"))
+        await up.says("has a proposal")
+        await move_chart_to_app(laptop)
+        together = ("combobox", "How many pull requests", "Together: one for each repository")
+        proposal = (("link", "Review the proposed"), ("text", "waits for N1"))
+        await click("", *proposal, together, ("button", "Approve"))
+
+        await up.says("opened noor/app#")
+        (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
+        assert core.open
+        assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
+        await click("", ("link", "Review the plan"), ("text", "All open work has a pull request"))
+        wish = ("textbox", "What should the agent change", "Store the weight too.")
+        await click(review, wish, ("button", "Request changes"))
+        await up.says(f"updated noor/core#{core.at.number}")
+        assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
+        await up.says(f"noor/app#{app.at.number} needs no change")
+
+        await click(review, ("text", "Repair"), ("link", "Merge$"), ("button", "Turn merging on"))
+        await click(review, ("link", "Merge$"), ("button", "Merge$"))
+        await up.until(lambda: laptop.has_comment("2 of 2 done"))
+
+    (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
+    assert core.merged_at < app.merged_at
+    assert laptop.git.forbidden == []

@@ -77,11 +77,15 @@ def call_shell(shell, line):
 
 
 class Gateway(ThreadingHTTPServer):
-    """Set ``file`` to the path that the model writes, and ``item`` to the issue for its notes."""
+    """Set ``file`` to the path that the model writes, and ``item`` to the issue for its notes.
+
+    If ``command`` is set, the model only runs that.
+    """
 
     daemon_threads = True
     file: Path
     item = ""
+    command = ""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -109,6 +113,8 @@ class Gateway(ThreadingHTTPServer):
         shell = find_tool(tools, _SHELL_TOOL)
         if shell is None:
             return []
+        if self.command:
+            return [call_shell(shell, self.command)]
         if write := find_tool(tools, _WRITE_TOOL):
             path = next(name for name in write.parameters if "path" in name.lower())
             calls = [Call(write, {path: str(self.file), "content": "ok\n"})]

@@ -11,9 +11,9 @@ import pytest
 
 from bot.features.claims.operations import CONTEXT
 from bot.features.claims.runs import arguments as runs
-from bot.features.claims.runs.operations import LIST
+from bot.features.claims.runs.operations import LIST, TOGETHER
 from bot.features.claims.tools.arguments import Context
-from bot.lab.runs.lab import PROFILE, USER
+from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.operations import TOOLS
 from bot.runner.agents.profiles import load_profile
@@ -21,6 +21,7 @@ from bot.runner.blame import trial
 from bot.runner.profile_check import check_agent
 from bot.runner.slots import Runner
 from bot.vocabulary import IssueRef, RepoName
+from tests.runner.machine import SHARING, open_machine
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, serve_model
 from tests.runner.real_agents.settings import CONFIGURE
 
@@ -35,8 +36,8 @@ pytestmark = [
     pytest.mark.skipif(
         not (PROGRAMS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"
     ),
-    pytest.mark.parametrize("agent", CONFIGURE),
 ]
+each_agent = pytest.mark.parametrize("agent", CONFIGURE)
 
 
 @pytest.fixture
@@ -68,14 +69,14 @@ def set_up_agent(machine, agent, url, key=KEY):
     machine.parts = replace(machine.parts, profile=profile, environment=environment)
 
 
-async def run_once(machine):
+async def run_once(machine, item=ITEM):
     """Run as ``ecos run --once`` does, with one attempt for the issue. Return the endings."""
     await machine.lab.stage.rest()
     events = []
     request = runs.Next(PROFILE, "laptop", limits=runs.Limits(attempts=1))
     await Runner(replace(machine.parts, report=events.append), request, once=True).run()
     await machine.lab.stage.rest()
-    print(machine.parts.folder.issue(ITEM).log.read_text("utf-8"))
+    print(machine.parts.folder.issue(item).log.read_text("utf-8"))
     return [event.ending for event in events if event.ending]
 
 
@@ -86,6 +87,7 @@ async def assert_paused_without_an_attempt(machine):
     assert machine.lab.pulls() == {}
 
 
+@each_agent
 async def test_pull_request_has_only_the_wanted_file(machine, gateway, agent):
     machine.lab.act(acts.WriteFile(USER, API, "AGENTS.md", "The house rule is marmalade.\n"))
     machine.lab.act(acts.WriteFile(USER, API, "app.py", "def serve_breakfast():\n    return 1\n"))
@@ -109,6 +111,7 @@ async def test_pull_request_has_only_the_wanted_file(machine, gateway, agent):
         assert MCP_NOTE in context
 
 
+@each_agent
 async def test_check_finds_that_all_works(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url)
     scratch = machine.lab.folder / "check"
@@ -121,6 +124,7 @@ async def test_check_finds_that_all_works(machine, gateway, agent):
     assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", cost], findings
 
 
+@each_agent
 async def test_plain_401_pauses_the_profile(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url, key="a-key-that-has-expired")
     await run_once(machine)
@@ -128,6 +132,7 @@ async def test_plain_401_pauses_the_profile(machine, gateway, agent):
     await assert_paused_without_an_attempt(machine)
 
 
+@each_agent
 async def test_closed_port_pauses_the_profile(machine, agent):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
@@ -135,3 +140,33 @@ async def test_closed_port_pauses_the_profile(machine, agent):
         machine.configure(silence=60)  # Some agents try again for ever, without a word.
         await run_once(machine)
     await assert_paused_without_an_attempt(machine)
+
+
+async def test_kilo_builds_on_a_sibling_in_a_plan_that_runs_together(tmp_path, gateway):
+    story = shop("api", "web", policy=SHARING | {"merge": True, "master_issues": [ITEM]})
+    async with open_machine(tmp_path, story) as machine:
+        lab = machine.lab
+        lab.person.merges = False
+        plan = lab.open("api", "Sell things")
+        table = lab.open("api", "Add a table", f"Part-Of: {plan}")
+        index = lab.open("api", "Add an index", f"Part-Of: {plan}\nDepends-On: {table}")
+        page = lab.open("web", "Show it", f"Part-Of: {plan}\nDepends-On: {index}")
+        await lab.stage.rest()
+        await machine.parts.bot.call(TOGETHER, runs.Together(plan))
+        set_up_agent(machine, "kilo", gateway.url)
+        machine.configure(test=(("sh", "-c", "test -f work.txt || cmp copy.txt ../api/work.txt"),))
+        gateway.command = (
+            f"if test $ECOS_ITEM = '{page}'; then cat ../api/work.txt > copy.txt; "
+            "else echo $ECOS_ITEM >> work.txt; fi"
+        )
+
+        assert await run_once(machine, page) == ["pull-request"] * 3
+
+        assert lab.pulls()[table] == lab.pulls()[index]
+        async with lab.command("merge", plan, "--yes") as merging:
+            exit_code, output = await merging
+        assert exit_code == 0, output
+        assert lab.is_closed(table, index, page)
+        assert lab.files("web")["copy.txt"] == f"{table}\n{index}\n"
+        assert lab.files("api").keys() == {"README.md", "work.txt"}
+        assert lab.faults() == []

@@ -1,0 +1,52 @@
+"""Small Python modules that import those of their issue's blockers, also from siblings, and a way to test them."""
+
+import subprocess
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from bot.lab.audit.teamwork import ref_named
+from bot.lab.runs.lab import Lab
+from bot.lab.runs.plan import blockers_of
+from bot.vocabulary import RepoId
+
+_RUN_TESTS = "import glob; [__import__(file[:-3]) for file in glob.glob('test_*.py')]"
+TEST_COMMAND = (sys.executable, "-B", "-E", "-S", "-c", _RUN_TESTS)
+
+
+def name_module(lab: Lab, issue: str) -> str:
+    return lab.issue(issue).title.lower().replace(" ", "_")
+
+
+def write_code(lab: Lab, issue: str) -> dict[str, str]:
+    """Return the module of an issue and its test, by path."""
+    blockers = blockers_of(lab, issue)
+    module = name_module(lab, issue)
+    imports = [name_module(lab, blocker) for blocker in blockers]
+    siblings = {ref_named(blocker).repo.name for blocker in blockers} - {ref_named(issue).repo.name}
+    lines = ["import sys", ""] if siblings else []
+    lines += (f'sys.path.append("../{sibling}")' for sibling in sorted(siblings))
+    lines += (f"import {name}" for name in imports)
+    lines.append(f'FEATURES = {{"{module}"}}')
+    lines += (f"FEATURES |= {name}.FEATURES" for name in imports)
+    test = f"import {module}\n\nassert {module}.FEATURES.issuperset({[module, *imports]})\n"
+    return {f"{module}.py": "\n".join(lines) + "\n", f"test_{module}.py": test}
+
+
+def run_tests(lab: Lab, repo: RepoId, commits: Mapping[RepoId, str]) -> list[str]:
+    """Check out ``commits`` side by side, and run the tests of ``repo``. Return the error, if there is one."""
+    repositories = lab.stage.world.store.repositories
+    with TemporaryDirectory(dir=lab.folder) as folder:
+        for sibling, commit in commits.items():
+            for name, content in lab.git.git.files(sibling, commit).items():
+                file = Path(folder, repositories[sibling].name, name)
+                file.parent.mkdir(parents=True, exist_ok=True)
+                file.write_bytes(content)
+        checkout = Path(folder, repositories[repo].name)
+        ended = subprocess.run(  # noqa: S603
+            TEST_COMMAND, cwd=checkout, capture_output=True, text=True, check=False
+        )
+    if ended.returncode == 0:
+        return []
+    return ended.stderr.splitlines()[-1:] or [f"exit code {ended.returncode}"]

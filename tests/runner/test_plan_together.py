@@ -1,0 +1,27 @@
+"""A small plan goes from its approval to its merge, with polling and a personal token."""
+
+import pytest
+
+from bot.lab.demo.polling import PollAs
+from bot.lab.demo.run import Variant
+from bot.lab.runs.lab import run_lab, shop
+from bot.lab.runs.plan import PLAN
+from bot.lab.runs.together import Together
+
+
+@pytest.mark.anyio
+async def test_three_issues_are_merged_in_two_pull_requests(tmp_path):
+    policy = {"share_code": [["shop/*"]], "merge": True, "master_issues": [PLAN]}
+    story = shop("api", "web", policy=policy)
+    async with run_lab(tmp_path, story, Variant(poll=PollAs.TOKEN)) as lab:
+        lab.open("api", "Sell gift cards")
+        create = lab.open("api", "Create cards", f"Part-Of: {PLAN}")
+        lab.open("api", "Redeem cards", f"Part-Of: {PLAN}")
+        lab.open("web", "Sell a card", f"Part-Of: {PLAN}\nDepends-On: {create}")
+        await lab.stage.rest()
+        together = Together(lab, print)
+
+        assert await together.play() == ()
+
+        figures = together.figures()
+    assert (figures["closed"], figures["pull_requests"], figures["green_after_merges"]) == (3, 2, 2)
