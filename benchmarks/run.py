@@ -3,7 +3,6 @@
 import asyncio
 import tempfile
 from collections import Counter
-from dataclasses import dataclass, replace
 from itertools import pairwise
 from pathlib import Path
 from random import Random
@@ -13,33 +12,27 @@ import structlog
 
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
-from benchmarks.servers.unpaced_bot import ENDLESS, UNPACED
-from bot.lab.audit.teamwork import ref_named
-from bot.lab.demo.run import Variant
+from benchmarks.inputs.plans import (
+    PLAN,
+    REPOSITORIES,
+    SLOTS,
+    START,
+    WITHOUT_PACING,
+    Task,
+    make_story,
+    start_plan,
+)
+from benchmarks.reviews import draw_tasks, measure_reviews
 from bot.lab.runs.git_server import PUSHED
-from bot.lab.runs.lab import OWNER, REVIEWER, USER, Event, Lab, run_lab, shop
+from bot.lab.runs.lab import OWNER, Event, Lab, run_lab
 from bot.lab.runs.plan import out_of_order
 from bot.lab.runs.scripts import Step
-from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Acted, Entry, Requested
-from bot.lab.sandbox.limits import Limits
-from bot.lab.sandbox.stories.ecosystem import SeedItem
-from bot.lab.sandbox.stories.story import Story
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 
-SLOTS, DEPTH = 8, 10
-WITHOUT_PACING = Variant(timeouts=UNPACED, allowance=Limits(ENDLESS, None, None))
-REPOSITORIES = ("api", "db", "web", "docs")
-PLAN, START = f"{OWNER}/api#1", f"{OWNER}/api#2"
-"""The first layer waits for ``START``. The time runs from when the person closes it."""
-
-
-@dataclass(frozen=True, slots=True)
-class Task:
-    item: str
-    seconds: float
-    blockers: tuple[str, ...]
+DEPTH = 10
+TOGETHER, SEPARATE = "together", "separate"
 
 
 def graph(seed: int, size: Size) -> list[Task]:
@@ -73,37 +66,29 @@ def run(size: Size) -> dict[str, Any]:
             tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as folder,
             asyncio.Runner(loop_factory=new_event_loop) as loop,
         ):
-            loop.run(_work_through(Path(folder), graph(seed, size), rows))
-    tables = {"ecos": rows.table(["time", "writes"]), "floor": rows.table(["bound"])}
-    ratios = {"time to bound": rows.ratio("time", "bound", "s")}
+            loop.run(_work_through(Path(folder, "at-once"), graph(seed, size), rows))
+            tasks = draw_tasks(seed, size)
+            for row, together in ((TOGETHER, True), (SEPARATE, False)):
+                measuring = measure_reviews(Path(folder, row), tasks, together=together)
+                rows.add(row, loop.run(measuring))
+    tables = {
+        "ecos": rows.table(["time", "writes", TOGETHER, SEPARATE]),
+        "floor": rows.table(["bound"]),
+    }
+    ratios = {
+        "time to bound": rows.ratio("time", "bound", "s"),
+        "together to separate": rows.ratio(TOGETHER, SEPARATE, "s"),
+    }
     return {"name": "run", "issues": size.planned, "peers": {}, "ratios": ratios, **tables}
 
 
-def _story(tasks: list[Task]) -> Story:
-    items = {
-        PLAN: SeedItem(1, USER, "The plan", "", False),
-        START: SeedItem(2, USER, "Approve the plan", "", False, assignees=(REVIEWER,)),
-    }
-    for task in tasks:
-        body = f"Part-Of: {PLAN}\nDepends-On: {', '.join(task.blockers)}"
-        items[task.item] = SeedItem(ref_named(task.item).number, USER, "A task", body, False)
-    story = shop(*REPOSITORIES, policy={"master_issues": [PLAN]})
-    repositories = tuple(
-        replace(repo, items=tuple(items[one] for one in items if ref_named(one).repo == repo.name))
-        for repo in story.ecosystem.repositories
-    )
-    return replace(story, ecosystem=replace(story.ecosystem, repositories=repositories))
-
-
 async def _work_through(folder: Path, tasks: list[Task], rows: Rows) -> None:
-    async with run_lab(folder, _story(tasks), WITHOUT_PACING) as lab:
+    async with run_lab(folder, make_story(tasks), WITHOUT_PACING) as lab:
         for task in tasks:
             lab.scripts.set(task.item, Step(seconds=task.seconds))
-        journal, start = lab.stage.world.journal, ref_named(START)
+        journal = lab.stage.world.journal
         async with lab.runner(PLAN, "--slots", str(SLOTS)) as runner:
-            await lab.until(lambda: any(one["event"] == "idle" for one in runner.events), runner)
-            before = len(journal)
-            lab.act(acts.CloseIssue(REVIEWER, start.repo, start.number))
+            before = await start_plan(lab, runner)
             await lab.until(lambda: lab.is_closed(*(task.item for task in tasks)), runner)
         ahead = lab.stage.clock() - wall_clock()
         await lab.stage.rest()

@@ -60,7 +60,7 @@ ROWS = {
         "door at ease, crews beside it",
     },
     "teams": {"cold", "warm", "greedy", "capacity 3", "capacity 1000", "team", "heuristic"},
-    "run": {"time", "writes"},
+    "run": {"time", "writes", "together", "separate"},
     "push-check": {"2 of 10 files", "2 of 100 files", "10 of 100 files"},
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}

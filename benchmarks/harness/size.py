@@ -31,6 +31,8 @@ class Size:
     repositories: tuple[int, ...] = (50, 100, 200)
     planned: int = 200
     """Issues in the plan of ``run``."""
+    reviewed: int = 40
+    """Issues in its plan whose person looks only now and then."""
     diffs: tuple[tuple[int, int], ...] = ((10, 500), (10, 50_000), (1_000, 50_000))
     """Numbers of changed files in ``push-check``, each with the number of all files."""
     folder: Path | None = None
@@ -57,5 +59,6 @@ TINY = Size(
     scanned=20,
     repositories=(2, 4),
     planned=6,
+    reviewed=4,
     diffs=((2, 10), (2, 100), (10, 100)),
 )

@@ -1,105 +1,50 @@
-"""A ledger with a year of made-up work in 20 repositories, each with a master issue.
+"""The plans that ``ecos run`` works through, in four repositories of the lab."""
 
-Of the items 15 % are open. Every 20th is work of a master issue, and a third of those depend on an earlier one.
-"""
+from dataclasses import dataclass, replace
 
-from collections.abc import Iterator, Sequence
-from contextlib import closing
-from itertools import islice
-from pathlib import Path
-from random import Random
+from benchmarks.servers.unpaced_bot import ENDLESS, UNPACED
+from bot.lab.audit.teamwork import ref_named
+from bot.lab.demo.run import Variant
+from bot.lab.runs.lab import OWNER, REVIEWER, USER, Lab, Runner, shop
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.limits import Limits
+from bot.lab.sandbox.stories.ecosystem import SeedItem
+from bot.lab.sandbox.stories.story import Story
 
-from benchmarks.inputs.sandbox import SPEAKER, Town
-from bot.log.history import Change, Slot, Vote
-from bot.log.ledger import Ledger
-from bot.log.salts import salt
-from bot.orchestrator.rules.ruleset import RULES_VERSION
-from bot.record import codec
-from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved
-from bot.record.inbound import SweepDue
-from bot.record.link import Link, LinkDeclared, Origin, Provenance
-from bot.record.observed import AppSeen, Observed
-from bot.record.payload import Decided, Received
-from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
-from bot.record.text import Place, Text, salted
-from bot.replica import ONCE_KINDS
-from bot.system.clock import wall_clock
-from bot.vocabulary import (
-    DAY,
-    Index,
-    Instant,
-    IssueId,
-    ItemKind,
-    ItemState,
-    Permission,
-    Relation,
-    ReplicaId,
-    RepoId,
-    RepoName,
-    Term,
-    UserId,
-)
-
-REPOSITORIES = tuple(f"{'private' if nth % 4 == 3 else 'part'}-{nth}" for nth in range(20))
-BATCH = 50
-"""Items in one decision, which saves minutes."""
-YEAR = 365 * DAY
+SLOTS = 8
+WITHOUT_PACING = Variant(timeouts=UNPACED, allowance=Limits(ENDLESS, None, None))
+REPOSITORIES = ("api", "db", "web", "docs")
+PLAN, START = f"{OWNER}/api#1", f"{OWNER}/api#2"
+"""The first layer waits for ``START``. The time runs from when the person closes it."""
 
 
-def owner_of(there: Town) -> Actor:
-    owner = there.world.store.user_named(SPEAKER)
-    assert owner is not None
-    return Actor(owner.id, SPEAKER)
+@dataclass(frozen=True, slots=True)
+class Task:
+    item: str
+    seconds: float
+    blockers: tuple[str, ...]
 
 
-def write(path: Path, there: Town, items: int) -> None:
-    store, owner, start = there.world.store, owner_of(there), wall_clock() - YEAR
-    (installation,) = store.installations
-    facts: list[Fact] = [InstallationObserved(installation, owner.id, SPEAKER)]
-    for repo in store.repositories.values():
-        known = RepositorySnapshot(repo.id, RepoName(SPEAKER, repo.name), owner.id, repo.visibility)
-        facts.append(RepositoryObserved(known, installation))
-    work, slots = _work([*store.repositories], owner, start, items), list[Slot]()
-    for first in range(0, items, BATCH):
-        batch, cause = [*islice(work, BATCH)], f"plans:{first}"
-        at = Instant(start + YEAR * first // items)
-        facts += (fact for _, some in batch for fact in some)
-        observed = Observed(at, AppSeen("ecos", UserId(99), "github.com"), ())
-        decided = Decided(cause, (), observed, "", RULES_VERSION, tuple(facts), ())
-        titles, facts = tuple(title for title, _ in batch), []
-        for one in (
-            codec.encode(Received(SweepDue(())), cause, titles),
-            codec.encode(decided, cause),
-        ):
-            slots.append(
-                Slot(Index(len(slots) + 1), Term(1), one.kind, cause, one.payload, at, one.texts)
-            )
-    with closing(Ledger(path, ONCE_KINDS, synchronous="OFF")) as ledger:
-        ledger.write(Change(Vote(Term(1), ReplicaId("a")), slots=slots, commit_to=slots[-1].index))
+def make_story(tasks: list[Task], **policy: object) -> Story:
+    """Make the repositories with their issues. ``policy``: more keys of ``ecosystem.yml``."""
+    items = {
+        PLAN: SeedItem(1, USER, "The plan", "", False),
+        START: SeedItem(2, USER, "Approve the plan", "", False, assignees=(REVIEWER,)),
+    }
+    for task in tasks:
+        body = f"Part-Of: {PLAN}\nDepends-On: {', '.join(task.blockers)}"
+        items[task.item] = SeedItem(ref_named(task.item).number, USER, "A task", body, False)
+    story = shop(*REPOSITORIES, policy={"master_issues": [PLAN], **policy})
+    repositories = tuple(
+        replace(repo, items=tuple(items[one] for one in items if ref_named(one).repo == repo.name))
+        for repo in story.ecosystem.repositories
+    )
+    return replace(story, ecosystem=replace(story.ecosystem, repositories=repositories))
 
 
-def _work(
-    repos: Sequence[RepoId], by: Actor, start: int, items: int
-) -> Iterator[tuple[Text, list[Fact]]]:
-    random, right = Random(0), Provenance(by.id, by.login, Permission.ADMIN)
-    parts: dict[tuple[RepoId, bool], list[IssueId]] = {}
-    for nth in range(items):
-        at = IssueId(repos[nth % len(repos)], 1 + nth // len(repos))
-        title = salted(f"Move step {nth} to the new interface", salt(), Place(at.repo, at.number))
-        age = nth / items
-        opened, ended = Instant(start + int(YEAR * age**4)), Instant(start + int(YEAR * age))
-        is_open = at.number == 1 or random.random() < 0.15
-        state = ItemState.OPEN if is_open else ItemState.CLOSED
-        item = ItemSnapshot(at, ItemKind.ISSUE, state, title.id, None, by, opened, ended)
-        links = []
-        if at.number % 20 == 2:
-            master = IssueId(random.choice(repos), 1)
-            earlier = parts.setdefault((master.repo, is_open), [])
-            links.append(Link(at, Relation.PART_OF, master))
-            if earlier and random.random() < 1 / 3:
-                links.append(Link(at, Relation.DEPENDS_ON, random.choice(earlier[-5:])))
-            earlier.append(at)
-        yield (
-            title,
-            [ItemObserved(item, ended), *(LinkDeclared(one, Origin(at), right) for one in links)],
-        )
+async def start_plan(lab: Lab, runner: Runner) -> int:
+    """Close ``START`` once the runner is idle. Return the length of the journal before that."""
+    await lab.until(lambda: any(event["event"] == "idle" for event in runner.events), runner)
+    length, start = len(lab.stage.world.journal), ref_named(START)
+    lab.act(acts.CloseIssue(REVIEWER, start.repo, start.number))
+    return length
