@@ -39,6 +39,7 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
         "only the command that runs is imported",
     ),
     "bot.crews.crewai_runner": (set(), "parts of CrewAI that may not be installed"),
+    "bot.lab.runs.importing": (set(), "the tests of a story's repositories, in another process"),
     "bot.operations": (
         {
             ".".join(file.relative_to(ROOT).with_suffix("").parts)

@@ -11,7 +11,7 @@ from bot.lab.runs.lab import Lab
 from bot.lab.runs.plan import blockers_of
 from bot.vocabulary import RepoId
 
-_RUN_TESTS = "import glob; [__import__(file[:-3]) for file in glob.glob('test_*.py')]"
+_RUN_TESTS = "import glob, runpy; [runpy.run_path(file) for file in glob.glob('test_*.py')]"
 TEST_COMMAND = (sys.executable, "-B", "-E", "-S", "-c", _RUN_TESTS)
 
 
@@ -45,7 +45,12 @@ def run_tests(lab: Lab, repo: RepoId, commits: Mapping[RepoId, str]) -> list[str
                 file.write_bytes(content)
         checkout = Path(folder, repositories[repo].name)
         ended = subprocess.run(  # noqa: S603
-            TEST_COMMAND, cwd=checkout, capture_output=True, text=True, check=False
+            TEST_COMMAND,
+            cwd=checkout,
+            capture_output=True,
+            encoding="utf-8",
+            errors="replace",
+            check=False,
         )
     if ended.returncode == 0:
         return []
