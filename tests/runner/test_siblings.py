@@ -1,5 +1,6 @@
 """The copies of other repositories beside a workspace."""
 
+import subprocess
 from dataclasses import replace
 
 import pytest
@@ -90,6 +91,48 @@ async def test_copy_is_put_back_and_has_only_files(tmp_path):
     assert not (folder.parent / "other").exists()
     await work.remove()
     assert not folder.parent.exists()
+
+
+@pytest.mark.parametrize(
+    ("change", "needs_setup"),
+    [
+        ({"built/added.js": ""}, False),
+        ({"built/main.js": "changed"}, True),
+        ({"built/main.js": None}, True),
+    ],
+)
+async def test_of_untracked_files_a_copy_keeps_only_what_the_set_up_built(
+    tmp_path, change, needs_setup
+):
+    origin = Origin(tmp_path)
+    origin.push("main", {".gitignore": "built/\n"})
+    work, copy = await origin.prepared(), await copy_own_repository(origin)
+    await work.place_siblings([copy])
+    [folder] = work.siblings
+    await work.begin_set_up()
+    write(folder, {"built/main.js": "", "generated.js": ""})
+    await work.set_up_done()
+    write(folder, change)
+
+    await work.place_siblings([copy])
+
+    kept = sorted(path.name for path in folder.rglob("*.js"))
+    assert kept == ([] if needs_setup else ["generated.js", "main.js"])
+    assert work.needs_setup == needs_setup
+
+
+def test_git_in_a_sibling_finds_no_repository_around_it(tmp_path):
+    git(tmp_path, "init")
+    api = tmp_path / "7/w1/api"
+    api.mkdir(parents=True)
+    workspace = api.with_name("ecos-work")
+    job = Job(Profile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,))
+    variables = job.variables_for(agent=True)
+    for folder in (api, api.parent):
+        ran = subprocess.run(
+            ("git", "status"), cwd=folder, env=variables, capture_output=True, check=False
+        )
+        assert b"not a git repository" in ran.stderr
 
 
 @pytest.mark.parametrize("has_siblings", [False, True])

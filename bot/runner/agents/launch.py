@@ -139,6 +139,8 @@ class Job:
         """The whole environment. Raises CannotStart."""
         # With this folder, gh finds no sign-in.
         machine = environment.of_machine(self.environment) | {"GH_CONFIG_DIR": str(self.files)}
+        if self.siblings:  # They have no `.git`, and a folder above them may be a repository.
+            machine["GIT_CEILING_DIRECTORIES"] = str(self.workspace.parent.parent)
         return machine | self._own(agent=agent)
 
     def _own(self, *, agent: bool) -> dict[str, str]:

@@ -33,7 +33,7 @@ async def check_out_base(
 ) -> AsyncIterator[Room]:
     """Yield a room with the files of ``base`` and ``copies``. Raises Outage and OSError.
 
-    A repository has one such room, so callers take turns. It keeps ignored files, such as installed packages.
+    A repository has one such room, so callers take turns. Its tree keeps ignored files, such as installed packages.
     """
     clone, url = workspaces.get_clone(base.remote), base.remote.clone_url
     room = Room(clone, "base")

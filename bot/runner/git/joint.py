@@ -6,8 +6,10 @@ from bot.runner.git.record import Record
 _TRAILER = "Ecos-Issue"
 
 
-def mark_message(message: str, issue: int) -> str:
-    return f"{message}\n\n{_TRAILER}: {issue}"
+def mark_message(message: str, issue: int, *, closes: bool) -> str:
+    """Name ``issue`` in a commit's message. The pull request may be merged before its description closes it."""
+    keyword = f"Closes #{issue}\n\n" if closes else ""
+    return f"{message}\n\n{keyword}{_TRAILER}: {issue}"
 
 
 async def list_joined(git: Git, record: Record) -> dict[int, str]:

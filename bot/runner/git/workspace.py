@@ -58,6 +58,7 @@ class Workspace:
         self.ref = record.ref
         self.base = record.remote.default_branch
         self._room = Room(self._clone, self.ref.number)
+        self._copies: Sequence[Copy] = ()
         self._stem = self._clone.folder / str(self.ref.number)
         """Names the files about the workspace. Earlier versions had the workspace itself here."""
         self.joined: dict[int, str] = {}
@@ -259,12 +260,13 @@ class Workspace:
     async def place_siblings(self, copies: Sequence[Copy]) -> None:
         """Put exactly these copies beside the workspace. The set-up is due again if they have changed."""
         async with self._step("place the siblings of") as git:
+            self._copies = copies
             commits = tuple(copy.commit for copy in copies)
-            if commits != self._record.siblings:
+            is_built = await self._room.furnish(git, copies)
+            if commits != self._record.siblings or not is_built:
                 self._record.siblings = commits
                 self._record.set_up = False
                 self._save(busy=self._record.busy)
-            await self._room.furnish(git, copies)
             if copies and self.path != self._room.tree:
                 await self._move_into_room(git)
 
@@ -314,6 +316,7 @@ class Workspace:
             tree.ignore({*await tree.list_untracked()} - self._before_set_up)
             installed = {*await tree.list_untracked("--ignored")} - self._before_set_up
             self._record.installed = tuple(sorted(installed.union(self._record.installed)))
+            await self._room.note_built_files(git, self._copies)
             self._record.set_up = True
             await carrying.show_conflicts(tree, self._record)
             self._save(busy=False)
@@ -452,7 +455,7 @@ class Workspace:
         record = self._record
         parents = record.parents
         if self._joint_branch:
-            message = mark_message(message, self.ref.number)
+            message = mark_message(message, self.ref.number, closes=not self._is_repair)
             if self.merges_base and changes.edited and not record.had_conflicts:
                 subject = f"Merge branch '{self.base}'"
                 parents = (await self._author.commit(f"{record.start}^{{tree}}", parents, subject),)
