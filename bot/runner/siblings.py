@@ -46,6 +46,12 @@ class Siblings:
             self._say("The profile's wrapper may hide the siblings: mount {sibling} in it.")
         return copies
 
+    async def list_names(self, issues: Sequence[int]) -> list[str]:
+        """List the folders that the work on ``issues`` would get, without fetching them. Raises Outage."""
+        return sorted(
+            sibling.repository.partition("/")[2] for sibling in await self._choose(issues)
+        )
+
     async def _ask(self, issues: Sequence[int]) -> runs.Siblings:
         profile = self._parts.profile
         named = profile.siblings_for(self._home)

@@ -150,16 +150,19 @@ async def test_a_limit_that_is_raised_lets_the_running_agent_go_on(lab: Lab) -> 
 
 
 @pytest.mark.anyio
-async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path) -> None:
-    async with run_lab(tmp_path, shop("api", "web", policy={"trust": []})) as lab:
-        hidden = lab.open("web", "Hidden from the readers of api")
-        item = lab.open("api", "Add a table", f"Depends-On: {hidden}")
+@pytest.mark.parametrize("is_shared", [False, True])
+async def test_a_dry_run_has_the_prompt_that_the_agent_gets(tmp_path: Path, is_shared) -> None:
+    policy = {"share_code": [["shop/api", "shop/web"]]} if is_shared else {"trust": []}
+    async with run_lab(tmp_path, shop("api", "web", policy=policy)) as lab:
+        blocker = lab.open("web", "Hidden from the readers of api, unless it is shared")
+        item = lab.open("api", "Add a table", f"Depends-On: {blocker}")
         lab.comment(item, "With two columns.")
         await lab.stage.rest()
         lab.act(acts.CloseIssue(USER, RepoName("shop", "web"), 1))
         (planned,) = json.loads((await start(lab, "--dry-run", "--json"))[1])["jobs"]
         await start(lab, "--once")
         assert planned["prompt"] == lab.scripts.starts(item)[0].prompt
+        assert ("`../web`" in planned["prompt"]) == is_shared
 
 
 @in_lab

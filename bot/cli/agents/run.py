@@ -4,7 +4,7 @@ import asyncio
 import sys
 from collections.abc import AsyncIterator, Iterator, Mapping
 from contextlib import ExitStack, aclosing, asynccontextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from textwrap import indent
@@ -36,6 +36,7 @@ from bot.runner.parts import Parts
 from bot.runner.profile_changes import following_profile
 from bot.runner.prompt import Entry
 from bot.runner.pulls import Pulls
+from bot.runner.siblings import Siblings
 from bot.runner.slots import Runner
 from bot.system.signals import on_stop_signal
 from bot.system.terminal import join
@@ -287,7 +288,10 @@ async def _preview(environment: Mapping[str, str], options: Options, profile: Pr
 
 async def _planned(parts: Parts, job: runs.Job, context: Entry) -> dict[str, Any]:
     workspace = await parts.workspace(job)
-    launch, profile = parts.launch(job, workspace), parts.profile
+    quiet = replace(parts, report=lambda _: None)  # With --json, the output is one object.
+    siblings = await Siblings(quiet, job.repository).list_names([job.number])
+    folders = tuple(workspace.path.with_name(name) for name in siblings)
+    launch, profile = replace(parts.launch(job, workspace), siblings=folders), parts.profile
     return {
         "item": job.item,
         "title": job.title,
@@ -297,7 +301,7 @@ async def _planned(parts: Parts, job: runs.Job, context: Entry) -> dict[str, Any
         "setup": [*map(launch.wrapped, profile.setup_for(job.repository))],
         "command": launch.command(),
         "test": [*map(launch.wrapped, profile.test_for(job.repository))],
-        "prompt": parts.prompt(job, context),
+        "prompt": parts.prompt(job, context, siblings=siblings),
     }
 
 

@@ -119,10 +119,7 @@ class RunService:
         return await self._starter.next(slot, asked)
 
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
-        if caller.grant == OPERATOR and agent_named(asked.profile, caller.state) is None:
-            caller = replace_fields(caller, holder=Holder(_name(asked.profile)), for_terminal=True)
-        else:
-            caller = await _agent(caller, asked.profile)
+        caller = await _suppose_agent(caller, asked.profile)
         await self._stale.wait(partial(self._starter.find_staleness, caller, asked))
         found = await self._starter.preview(caller, asked)
         contexts = [
@@ -135,7 +132,7 @@ class RunService:
         return listing.listing(caller, asked, self._starter.declared)
 
     async def siblings(self, caller: Caller, asked: types.ListSiblings) -> types.Siblings:
-        return await list_siblings(await _agent(caller, asked.profile), asked)
+        return await list_siblings(await _suppose_agent(caller, asked.profile), asked)
 
     async def beat(self, caller: Caller, asked: types.Beat) -> types.BeatResult:
         caller, token = await _agent(caller, asked.profile), Index(asked.token)
@@ -329,6 +326,13 @@ async def _agent(caller: Caller, profile: str, slot: str = "") -> Caller:
     name = _known(caller, profile) if is_terminal else caller.grant.name
     agent = await caller_of(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
     return replace_fields(agent, for_terminal=is_terminal)
+
+
+async def _suppose_agent(caller: Caller, profile: str) -> Caller:
+    """As ``_agent``, for what a dry run asks too. That does not register its profile."""
+    if caller.grant == OPERATOR and agent_named(profile, caller.state) is None:
+        return replace_fields(caller, holder=Holder(_name(profile)), for_terminal=True)
+    return await _agent(caller, profile)
 
 
 def _child(caller: Caller, job: types.Job) -> Caller:
