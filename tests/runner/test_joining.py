@@ -5,14 +5,18 @@ from dataclasses import replace
 
 import pytest
 
+from bot.errors import Misconfigured
+from bot.features.claims.operations import ADD_AGENT
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import TOGETHER
+from bot.features.claims.tools.arguments import AgentRow
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
 from bot.runner import judge
 from bot.runner.description import Report, add_section
 from bot.runner.folder import Folder
+from bot.runner.git.clone import Clone
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import PullRequest
 from bot.state.feature_tables.deliveries import DELIVERIES
@@ -109,6 +113,17 @@ async def test_two_repositories_get_one_pull_request_each_and_test_with_the_sibl
     assert delivery.commit == pull.branch.head
 
 
+async def test_token_of_an_agent_cannot_choose_how_a_plan_runs(machine):
+    await plan_two_issues(machine)
+    token = (
+        await machine.parts.bot.call(ADD_AGENT, AgentRow(name="ada", repositories=("shop/api",)))
+    ).token
+    apart = runs.Together("shop/api#3", together=False)
+    with pytest.raises(Misconfigured, match="this needs"):
+        await machine.parts.bot.call(TOGETHER, apart, token)
+    assert (await machine.claim_issue("true")).job.joint
+
+
 @pytest.mark.long
 async def test_conflict_goes_back_to_the_agent_and_uses_no_attempt(machine):
     first, second = await plan_two_issues(machine)
@@ -144,6 +159,50 @@ async def test_kill_between_push_and_description_leaves_one_commit_and_one_secti
     assert await machine.run_once("exit 1") == [Ending.PULL_REQUEST]
     assert sorted(list_subjects(machine.lab, first)) == ["Add a table", "Add an index"]
     assert get_pull(machine.lab, second).body.count("Closes #") == 2
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("step", ["push", "deliver"])
+async def test_merge_between_push_and_description_closes_the_issue(machine, monkeypatch, step):
+    lab, api = machine.lab, RepoName("shop", "api")
+    issues = await plan_two_issues(machine)
+    opened = await finish(machine, await machine.claim_issue(OWN_FILE))
+    push, deliver = Clone.push, judge.deliver
+
+    def merge():
+        lab.act(acts.MarkReady(USER, api, opened.pull_request))
+        lab.act(acts.MergePull(USER, api, opened.pull_request))
+
+    async def push_and_merge(*arguments):
+        await push(*arguments)
+        merge()
+
+    async def merge_and_deliver(*arguments):
+        merge()
+        return await deliver(*arguments)
+
+    if step == "push":
+        monkeypatch.setattr(Clone, "push", push_and_merge)
+    else:
+        monkeypatch.setattr(judge, "deliver", merge_and_deliver)
+    await finish(machine, await machine.claim_issue(OWN_FILE))
+
+    assert lab.is_closed(*issues)
+    assert await machine.run_once(OWN_FILE) == []
+
+
+@pytest.mark.long
+async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(machine):
+    lab, api = machine.lab, RepoName("shop", "api")
+    first, second = await plan_two_issues(machine)
+    await machine.run_once(OWN_FILE)
+    other = lab.act(acts.OpenPull(USER, api, "Other", files={"issue-2.txt": "a person\n"}))
+    lab.act(acts.MergePull(USER, api, other.number))
+
+    resolve = "grep -q '## Conflicts' && sed -i '/^[<=>]/d' issue-2.txt"
+    assert await machine.run_once(resolve) == [Ending.PULL_REQUEST]
+    assert read_file(lab, first, "issue-2.txt") == f"{second}\na person\n"
+    assert list_subjects(lab, second)[2:] == ["Resolve the conflicts: Add a table"]
 
 
 @pytest.mark.long

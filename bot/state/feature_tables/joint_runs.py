@@ -33,6 +33,8 @@ class Member:
     needs: tuple[IssueId, ...] = ()
     pull: IssueId | None = None
     branch: str = ""
+    needs_retest: bool = False
+    """What it builds on got a commit while it ran, perhaps after its last test."""
 
 
 JOINT_RUNS = FeatureTable("joint-runs", IssueId, JointRun)

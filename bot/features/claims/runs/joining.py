@@ -163,34 +163,46 @@ def end_member(
         return
     if is_joining:
         branch = call.branch or name_joint_branch(member.plan)
-        yield MemberChanged(issue, replace(member, pull=pull, branch=branch))
-        yield from _replace_closed_needs(member.plan, pull, state)
+        yield MemberChanged(issue, replace(member, pull=pull, branch=branch, needs_retest=False))
+        if member.needs_retest:
+            yield _request_tests(pull, call, state, now)
     if is_joining or call.delivery:
-        yield from _ask_for_tests(member.plan, pull, call, state, now)
+        yield from _update_dependents(member.plan, pull, call, state, now)
 
 
-def _replace_closed_needs(plan: IssueId, pull: IssueId, state: State) -> Iterator[Fact]:
-    """What was built on a closed pull request now needs ``pull``, in which that work is done again."""
-    for issue, member in list_run_members(plan, state).items():
-        own = (need for need in member.needs if need.repo == pull.repo and need != pull)
-        if closed := {need for need in own if has_state(need, ItemState.CLOSED, state)}:
-            needs = tuple(sorted({*member.needs, pull} - closed))
-            yield MemberChanged(issue, replace(member, needs=needs))
-
-
-def _ask_for_tests(
+def _update_dependents(
     plan: IssueId, pushed: IssueId, call: EndCalled, state: State, now: Instant
 ) -> Iterator[Fact]:
-    """Ask for new tests of the pull requests that were built on ``pushed``, directly or not."""
+    """Ask for new tests of the work that was built on ``pushed``, directly or not."""
     graph = map_needed_repositories(plan, state)
-    members = list_run_members(plan, state).values()
-    pulls = {member.pull for member in members if member.pull and _is_under_way(member, state)}
-    request = Request(f"{Flaw.DEPENDENCY_CHANGED}:{call.token}", now)
+    pulls = set[IssueId]()
+    for issue, member in list_run_members(plan, state).items():
+        updated = _replace_closed_needs(member, pushed, state)
+        is_dependent = pushed.repo in reached(issue.repo, graph.__getitem__)
+        if is_dependent and member.pull is None:
+            updated = replace(updated, needs_retest=True)
+        elif is_dependent and member.pull and _is_under_way(member, state):
+            pulls.add(member.pull)
+        if updated != member:
+            yield MemberChanged(issue, updated)
     for pull in sorted(pulls):
-        if pull.repo != pushed.repo and pushed.repo in reached(pull.repo, graph.__getitem__):
-            repair = repair_of(pull, state)
-            others = (other for other in repair.requests if other.flaw is not request.flaw)
-            yield RepairNoted(pull, replace(repair, requests=(*others, request)))
+        yield _request_tests(pull, call, state, now)
+
+
+def _replace_closed_needs(member: Member, pull: IssueId, state: State) -> Member:
+    """What was built on a closed pull request now needs ``pull``, in which that work is done again."""
+    own = (need for need in member.needs if need.repo == pull.repo and need != pull)
+    closed = {need for need in own if has_state(need, ItemState.CLOSED, state)}
+    if not closed:
+        return member
+    return replace(member, needs=tuple(sorted({*member.needs, pull} - closed)))
+
+
+def _request_tests(pull: IssueId, call: EndCalled, state: State, now: Instant) -> Fact:
+    request = Request(f"{Flaw.DEPENDENCY_CHANGED}:{call.token}", now)
+    repair = repair_of(pull, state)
+    others = (other for other in repair.requests if other.flaw is not request.flaw)
+    return RepairNoted(pull, replace(repair, requests=(*others, request)))
 
 
 def list_run_items(plan: IssueId, state: State) -> set[IssueId]:

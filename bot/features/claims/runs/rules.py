@@ -229,8 +229,11 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
     item, ended = booking.item, charged(call, booking)
     if ended.pull and not call.delivery and _is_for_tests(booking, call.profile, state):
         ended = replace(ended, only_tested=True)
+    settled = _settle_claim(call, ended, booking, situation)
+    if item in MEMBERS.of(state):  # Both may write the repair of its pull request.
+        state = situation.after(settled.facts).known
     membership = tuple(joining.end_member(call, item, ended.pull, state, situation.now))
-    return _settle_claim(call, ended, booking, situation) + Decision(membership)
+    return settled + Decision(membership)
 
 
 def _is_for_tests(booking: Booking, profile: str, state: State) -> bool:

@@ -1,7 +1,7 @@
 """Commits: pushed to a pull request, written to the default branch, or merged, which closes issues by keyword."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from bot.lab.sandbox import acts
@@ -44,15 +44,30 @@ class MergeOptions:
     passes_rules: bool = False
 
 
-def close_named(store: Store, stamp: Stamp, pull: Issue) -> tuple[Store, tuple[Happening, ...]]:
-    """Closes what the description names. A pull request that it names is closed too, as on GitHub."""
+def close_named(
+    store: Store, stamp: Stamp, pull: Issue, messages: Sequence[str]
+) -> tuple[Store, tuple[Happening, ...]]:
+    """Closes what the description and the commit ``messages`` name. A pull request is closed too, as on GitHub."""
     happenings: tuple[Happening, ...] = ()
-    for at in tuple(named_to_close(store, pull.at.repo, pull.body or "")):
+    texts = (pull.body or "", *messages)
+    named = (at for text in texts for at in named_to_close(store, pull.at.repo, text))
+    for at in dict.fromkeys(named):
         item = store.issues.get(at)
         if item is not None and (at.repo == pull.at.repo or _may_close(store, stamp.by, item)):
             made = close_item(store, By(stamp.by), item, stamp.at, "completed")
             store, happenings = made.store, happenings + made.happened
     return store, happenings
+
+
+def _list_merged_messages(store: Store, pull: Issue, options: MergeOptions) -> list[str]:
+    """List the commit messages that reach the base. A squash repeats them, unless it has a message of its own."""
+    if store.git is None:  # The messages are made up.
+        return []
+    if options.method == "squash" and options.message is not None:
+        return [options.message]
+    branch = branch_of(pull)
+    commits = ancestry(store, branch.head) - ancestry(store, branch.base)
+    return [store.commits[sha].message for sha in sorted(commits)]
 
 
 def named_to_close(store: Store, here: RepoId, text: str) -> Iterator[IssueId]:
@@ -166,7 +181,8 @@ def merge_pull(store: Store, by: By, item: Issue, now: Instant, options: MergeOp
     check_mergeable(store, branch_of(item), passes_rules=options.passes_rules)
     *replayed, made = _make_commits(store, Stamp(by.user, now), item, options)
     store = replace(store, commits=store.commits.update({each.sha: each for each in replayed}))
-    store, happenings = merged(store, made.author, item, made)
+    messages = _list_merged_messages(store, item, options)
+    store, happenings = merged(store, made.author, item, made, messages)
     login = store.users[by.user].login
     effect = Effect("issue-merged", item.id, item.at.repo, item.at.number, "", login)
     return Change(store, effect, happenings)
@@ -219,7 +235,7 @@ def _list_to_replay(store: Store, head: str, base: str) -> dict[str, str]:
 
 
 def merged(
-    store: Store, stamp: Stamp, item: Issue, made: Commit
+    store: Store, stamp: Stamp, item: Issue, made: Commit, messages: Sequence[str] = ()
 ) -> tuple[Store, tuple[Happening, ...]]:
     """The base goes on to ``made``, which has the files of the pull request."""
     base, now = Ref(item.at.repo, branch_of(item).into), stamp.at
@@ -232,7 +248,9 @@ def merged(
     store = replace(store, commits=store.commits.set(made.sha, made)).with_issue(after)
     happenings = about_item(store, after, "closed", stamp.by)
     store, pushed = _moved(store, base, made)
-    store, closed = close_named(store, stamp, after) if is_default(store, base) else (store, ())
+    store, closed = (
+        close_named(store, stamp, after, messages) if is_default(store, base) else (store, ())
+    )
     return store, (*happenings, *pushed, *closed)
 
 

@@ -235,6 +235,66 @@ def test_later_issues_cause_one_new_test_of_the_dependents():
 
 
 @both_ways
+def test_a_push_during_the_first_attempt_of_a_dependent_causes_a_new_test(polls):
+    crew = JointHarness(polls=polls)
+    crew.add(API, crew.issue)
+    dependent = crew.add(WEB, crew.issue)
+    crew.settle()
+    crew.join(crew.job())
+    for job in sorted((crew.job(1), crew.job(2)), key=lambda job: short(job) == dependent):
+        crew.join(job)
+    crew.settle()
+    retest = crew.job()
+    assert (short(retest), retest.needs_repair) == (dependent, ("dependency-changed",))
+    crew.end(retest, Ending.PULL_REQUEST, pull_request=retest.pull_request)
+    crew.settle()
+    assert crew.next().job is None
+
+
+def test_tests_that_keep_failing_after_a_changed_dependency_end_in_a_question():
+    crew, second, third = join_chain()
+    crew.says("anna", second, "/ecos repair")
+    crew.join(crew.job())
+    for _ in range(10):
+        crew.settle()
+        if crew.end(crew.job(), Ending.TESTS_FAILED).asked:
+            break
+    assert open_question(crew.id(third), crew.state)
+
+
+@both_ways
+def test_the_sibling_is_at_the_branch_as_soon_as_the_blocker_has_joined(polls):
+    crew = JointHarness(polls=polls)
+    crew.add(WEB, crew.issue)
+    crew.settle()
+    crew.join(crew.job())
+    job = crew.job()
+    (sibling,) = crew.ask(runs.ListSiblings(PROFILE, job.repository, (job.number,))).allowed
+    assert sibling.branch == job.joint.branch
+
+
+def test_a_conflict_with_the_base_starts_one_repair_of_the_joint_pull_request():
+    crew, _, _ = join_chain()
+    pull = place(crew.pulls[API])
+    crew.act(acts.OpenPull("tom", pull.repo, "Other", "", 300, {"1.py": "other"}))
+    crew.does(acts.MergePull, "anna", f"{API}#300")
+    repair = crew.job()
+    assert (short(repair), repair.needs_repair) == (crew.issue, ("conflicts",))
+    assert (repair.pull_request, bool(repair.joint)) == (pull.number, True)
+    assert crew.next(2).job is None
+
+
+def test_what_was_delivered_is_erased_with_its_issue():
+    crew = JointHarness()
+    crew.join(crew.job())
+    (delivery,) = DELIVERIES.of(crew.state)[crew.id(crew.issue)]
+    texts = (delivery.summary, delivery.tests)
+    assert all(map(crew.history.text, texts))
+    crew.does(acts.DeleteIssue, "anna", crew.issue)
+    assert not any(map(crew.history.text, texts))
+
+
+@both_ways
 def test_a_closed_pull_request_holds_its_work_with_one_question(polls):
     crew, second, third = join_chain(polls=polls)
     fourth = crew.add(APP, third)

@@ -12,6 +12,7 @@ from bot.record.clients import Ending
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import Booking
 from bot.state.feature_tables.claims import deciding_pull, marked
+from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.run_requests import is_requested, lacks_label
 from bot.text.hidden import without_hidden
 from bot.text.skills import label_digest
@@ -104,7 +105,8 @@ class IssueChanges:
         # An issue that ecos knows without the label runs because the operator asked for it.
         label = None if lacks_label(item, caller.state) else caller.state.policy.agent_rules.label
         change = _describe_change(await _fetch_issue(caller, item), label, given)
-        if change:
+        # If ecos knows that the issue is closed, it has nothing more to read.
+        if change and has_state(item, ItemState.OPEN, caller.state):
             self._lags[item] = _Lag(version, Instant(caller.ports.now() + LONGEST_LAG))
         return change
 

@@ -9,7 +9,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_needed_pulls
 from bot.state.model import State
 from bot.state.visibility import may_show_code
-from bot.vocabulary import IssueId, ItemState, RepoId
+from bot.vocabulary import IssueId, RepoId
 
 
 async def list_siblings(caller: Caller, asked: types.ListSiblings) -> types.Siblings:
@@ -23,7 +23,8 @@ async def list_siblings(caller: Caller, asked: types.ListSiblings) -> types.Sibl
     for pull in _list_basis(issues, state):
         members = list_members(pull, state)
         issues += members
-        if members and pull in state.items and state.items[pull].state is ItemState.OPEN:
+        known = state.items.get(pull)  # With polling, it may be too new to be known.
+        if members and (known is None or known.is_open_pull):
             branches[pull.repo] = next(iter(members.values())).branch
     work = caller.work()
     needed = _follow(issues, lambda issue: (need.item for need in work.dependencies(issue)))
