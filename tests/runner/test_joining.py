@@ -17,6 +17,7 @@ from bot.runner import judge
 from bot.runner.description import Report, add_section
 from bot.runner.folder import Folder
 from bot.runner.git.clone import Clone
+from bot.runner.git.obstacles import PullClosed
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import PullRequest
 from bot.state.feature_tables.deliveries import DELIVERIES
@@ -305,6 +306,19 @@ async def test_push_that_arrives_after_the_merge_is_repeated_in_the_next_round(t
     origin.newest = find_pull
     await publish(await prepare_joint(origin, 2), {"second.txt": "2"})
     assert origin.files("ecos/plan-9-2") == ["a.txt", "first.txt", "second.txt"]
+
+
+async def test_finished_work_begins_no_new_round_if_the_pull_request_was_just_closed(tmp_path):
+    origin = Origin(tmp_path)
+    await publish(await prepare_joint(origin, 1), {"first.txt": "1"})
+    second = await prepare_joint(origin, 2)
+    origin.pulls["ecos/plan-9"] = PullRequest(3, "closed")
+    with pytest.raises(PullClosed):
+        await publish(second, {"second.txt": "2"})
+    assert origin.branches() == ["ecos/plan-9", "main"]
+
+    await publish(await prepare_joint(origin, 2))
+    assert origin.files("ecos/plan-9-2") == ["a.txt", "second.txt"]
 
 
 def make_job(number):

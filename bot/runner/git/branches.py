@@ -7,6 +7,7 @@ from itertools import chain, count
 
 from bot.errors import Outage
 from bot.runner.git.clone import ORIGIN, PREFIX
+from bot.runner.git.obstacles import PullClosed
 from bot.runner.git.program import shown
 from bot.runner.pulls import Pulls, Remote
 from bot.vocabulary import IssueRef
@@ -37,6 +38,13 @@ async def find_base(pulls: Pulls, ref: IssueRef, remote: Remote, branch: str) ->
     base = pull.base if pull else remote.default_branch
     check_branch_name(base, ref)
     return base
+
+
+async def check_not_rejected(pulls: Pulls, ref: IssueRef, joint_branch: str) -> None:
+    """Raise PullClosed if a person has rejected what is on a plan's branch. The bot may not have read that yet."""
+    pull = await pulls.newest(ref.repo, joint_branch)
+    if pull is not None and pull.state == "closed":
+        raise PullClosed("the pull request of its plan was closed meanwhile")
 
 
 def list_earlier_branches(refs: Iterable[str], number: int) -> list[str]:

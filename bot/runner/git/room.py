@@ -68,6 +68,7 @@ class Room:
         self.path = clone.folder / f"w{key}"
         self.tree = self.path / TREE_NAME
         self._indexes = self.path.with_suffix(".indexes")
+        self._furnished: Sequence[Copy] = ()
 
     def list_copies(self) -> tuple[Path, ...]:
         """List the copies that the runner has put here."""
@@ -83,15 +84,16 @@ class Room:
         for entry in (*self._indexes.glob("*"), *self.path.iterdir()):
             if entry != self.tree and entry.name not in wanted:
                 await asyncio.to_thread(remove_tree, entry)
+        self._furnished = copies
         is_built = True
         for copy in copies:
             await self._restore(git, copy)
             is_built &= await self._remove_untracked(git, copy)
         return is_built
 
-    async def note_built_files(self, git: Git, copies: Sequence[Copy]) -> None:
-        """Note what the set-up has added to the copies. That may stay as long as nobody changes it."""
-        for copy in copies:
+    async def note_built_files(self, git: Git) -> None:
+        """Note what the set-up has added since :meth:`furnish`. That may stay as long as nobody changes it."""
+        for copy in self._furnished:
             stamps = await self._stamp_untracked(git, copy)
             self._get_index(copy).with_suffix(".built").write_text(json.dumps(stamps), "ascii")
 

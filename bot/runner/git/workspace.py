@@ -16,6 +16,7 @@ from bot.errors import Outage
 from bot.runner.git import carrying
 from bot.runner.git.author import Author
 from bot.runner.git.branches import (
+    check_not_rejected,
     choose_branch,
     find_base,
     list_earlier_branches,
@@ -58,7 +59,6 @@ class Workspace:
         self.ref = record.ref
         self.base = record.remote.default_branch
         self._room = Room(self._clone, self.ref.number)
-        self._copies: Sequence[Copy] = ()
         self._stem = self._clone.folder / str(self.ref.number)
         """Names the files about the workspace. Earlier versions had the workspace itself here."""
         self.joined: dict[int, str] = {}
@@ -260,7 +260,6 @@ class Workspace:
     async def place_siblings(self, copies: Sequence[Copy]) -> None:
         """Put exactly these copies beside the workspace. The set-up is due again if they have changed."""
         async with self._step("place the siblings of") as git:
-            self._copies = copies
             commits = tuple(copy.commit for copy in copies)
             is_built = await self._room.furnish(git, copies)
             if commits != self._record.siblings or not is_built:
@@ -316,7 +315,7 @@ class Workspace:
             tree.ignore({*await tree.list_untracked()} - self._before_set_up)
             installed = {*await tree.list_untracked("--ignored")} - self._before_set_up
             self._record.installed = tuple(sorted(installed.union(self._record.installed)))
-            await self._room.note_built_files(git, self._copies)
+            await self._room.note_built_files(git)
             self._record.set_up = True
             await carrying.show_conflicts(tree, self._record)
             self._save(busy=False)
@@ -398,7 +397,9 @@ class Workspace:
             return False
 
     async def _move_to(self, git: Git, refs: Refs) -> None:
-        """Carry finished work over. Raises JointConflict or ForeignCommits if that leaves conflicts."""
+        """Carry finished work over. Raises PullClosed, and for conflicts JointConflict or ForeignCommits."""
+        if self._joint_branch != self._record.joint_branch:
+            await check_not_rejected(self._pulls, self.ref, self._record.joint_branch)
         await self._catch_up(git, await self._settle(git), refs)
         self._save(busy=False)
         if not self._record.conflicts:
