@@ -23,6 +23,7 @@ from bot.dashboard.pages import (
     runs,
     search,
 )
+from bot.dashboard.review import page as review
 from bot.dashboard.web import Dashboard
 from bot.log.history import Reading
 from bot.state.model import State
@@ -65,6 +66,7 @@ async def serve(found: Opened, port: int, path: str) -> None:
         *issues.PAGES,
         *masters.PAGES,
         *plan_files.PAGES,
+        *review.PAGES,
         *search.PAGES,
         *related.PAGES,
         *(replace(one, menu=None) for one in (agents.PAGES[0], *runs.PAGES)),  # others link to them
