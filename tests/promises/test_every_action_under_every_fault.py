@@ -30,6 +30,7 @@ from bot.features.drafts.plan_files.rules import FilePlan
 from bot.features.drafts.section import Plan
 from bot.features.drafts.split.writes import ClosePart, Filed, FilePart
 from bot.features.folding.write import Minimize
+from bot.features.merging.write import MergePull
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.pin import Pin, PinEnd
@@ -610,7 +611,8 @@ def observer() -> Observer | None:
 
 
 def test_every_kind_of_action_has_a_case() -> None:
-    assert writes().keys() == {case.kind for case in CASES.values()}
+    """A merge is judged from the whole state, so ``tests/features/merging`` gives it its faults and kills."""
+    assert writes().keys() == {(MergePull, None), *(case.kind for case in CASES.values())}
 
 
 @pytest.mark.each_choice(1)

@@ -9,7 +9,7 @@ from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge
 from bot.features.merging.operations import LIST, REQUEST
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.vocabulary import DAY, Permission
 from tests.dashboard.visitor import Visitor
@@ -161,6 +161,24 @@ def test_after_a_lost_answer_it_looks_before_it_repeats(fault):
     assert desk.list_stages() == ["merged"] * 3
     sent = {e.number for e in desk.world.journal if isinstance(e, Requested) and e.method == "PUT"}
     assert len(sent) == 3 + isinstance(fault, TimeoutBefore)
+
+
+@pytest.mark.each_choice(1)
+@pytest.mark.long
+@pytest.mark.parametrize("fault", [Status(502), TimeoutAfter(), LateWrite(12_000)])
+@pytest.mark.parametrize("steps", range(0, 60, 3))
+def test_a_kill_at_any_step_of_a_merge_merges_each_once_and_in_order(fault, steps):
+    desk = Desk(draft=True, plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))
+    desk.ask(RequestMerge(desk.plan, desk.list_shown()))
+    for _ in range(steps):
+        desk.step()
+
+    desk.die()
+    desk.settle()
+    desk.settle()
+
+    assert desk.list_merged() == ALL
+    assert desk.list_stages() == ["merged"] * 3
 
 
 def test_it_goes_on_after_a_restart_until_it_is_cancelled():
