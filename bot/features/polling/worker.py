@@ -1,5 +1,6 @@
 """Runs the polling: one coroutine for each repository, one for their list, one for CI, and two that compare.
 
+One more has a repository read at once after a runner's push or a merge.
 The list of repositories also shows whether GitHub can be reached. While it cannot, nothing else is asked.
 """
 
@@ -10,6 +11,7 @@ from hashlib import sha256
 
 from bot.errors import Outage
 from bot.features.polling import comparing, schedule
+from bot.features.polling.own_changes import list_own_changes
 from bot.features.polling.repository import PREFIX, RepositoryPoll
 from bot.features.polling.results import ResultPoll
 from bot.features.polling.urgency import rank_repositories
@@ -33,6 +35,8 @@ from bot.orchestrator.sync.survey import is_same
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
 from bot.record.policy import selects
+from bot.state.feature_tables.deliveries import DELIVERIES
+from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.imports import SCANS
 from bot.state.pending import is_ahead
 from bot.vocabulary import HOUR, Duration, InstallationId, Instant, RepoId
@@ -52,6 +56,7 @@ class _Served:
     """``listed``: as in GitHub's last list, if it was there. ``wake`` is set when it may be due earlier than it was.
 
     ``again``: when to ask after a failure. ``compared``: when each comparison was last made.
+    ``is_outdated``: ecos knows of a change that came after its last poll began.
     """
 
     poll: RepositoryPoll
@@ -59,6 +64,7 @@ class _Served:
     turns: schedule.Turns
     listed: PushedRepository | None = None
     again: Instant = Instant(0)
+    is_outdated: bool = False
     pages: comparing.Pages = field(default_factory=dict)
     compared: dict[str, Instant] = field(default_factory=dict)
 
@@ -138,6 +144,7 @@ class Poller(FeatureWorker):
             context.contact.is_paused = lambda: not self._may_ask()
             context.watch(lambda _: context.since, self._check)
             context.scheduler.start(self._read_results())
+            context.scheduler.start(self._follow_own_changes())
 
     async def _list(self) -> None:
         """Read the repositories, have the survey log what changed in them, and plan the polls."""
@@ -271,7 +278,7 @@ class Poller(FeatureWorker):
     async def _keep_polling(self, repo: RepoId, served: _Served) -> None:
         context, failures = self._context, 0
         while self._served.get(repo) is served:
-            behind = self._is_behind(repo)
+            behind = served.is_outdated or self._is_behind(repo)
             due = max(Instant(0) if behind else served.poll.due(served.turns), served.again)
             if not (self._may_ask() and self._is_polled(repo)):
                 await served.wake.wait()
@@ -298,6 +305,7 @@ class Poller(FeatureWorker):
         try:
             if self._may_ask() and self._is_polled(repo):
                 before, began = served.poll.changed, self._context.now
+                served.is_outdated = False
                 await served.poll.poll(served.turns)
                 if served.poll.changed > before and served.turns.items != self._pace.active:
                     self._plan()
@@ -350,6 +358,19 @@ class Poller(FeatureWorker):
             if order(repo)[0] + interval <= context.now + gap:
                 self._served[repo].compared[what] = context.now
                 await self._attempt(repo, partial(compare, repo))
+
+    async def _follow_own_changes(self) -> None:
+        """Have a repository read at once when a runner has pushed to it, or ecos has merged in it."""
+        context = self._context
+        changed = context.watch(DELIVERIES.of)
+        context.watch(MERGE_REQUESTS.of, changed)
+        known = list_own_changes(context.state)
+        while True:
+            await changed.wait()
+            before, known = known, list_own_changes(context.state)
+            for repo in sorted({pull.repo for pull, _ in known - before} & self._served.keys()):
+                self._served[repo].is_outdated = True
+                self._served[repo].wake.set()
 
     async def _read_results(self) -> None:
         """One commit in each active interval, so they take at most 12 requests a minute."""
