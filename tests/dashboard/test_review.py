@@ -4,11 +4,13 @@ from dataclasses import replace
 
 import pytest
 
+from bot.cli.client.ledger import Opened
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import Open
 from bot.dashboard.review import page
 from bot.dashboard.review.diffs import LINES_A_FILE, LONGEST_LINE, describe_files
 from bot.dashboard.web import Dashboard
+from bot.features.checks.review import describe_review
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import PREVIEW
 from bot.github.files.comparison import ChangedFile
@@ -117,6 +119,46 @@ def test_an_issue_has_its_criteria_summary_tests_and_diff_and_no_other_commit_is
     assert "Criterion: Rounds to cents\n" in printed
     assert "The agent says:\n      > I rounded" in printed
     assert "Test passed: make test\n" in printed
+
+
+def print_review(harness, capsys):
+    audience = Opened(harness.history, harness.state).audience()
+    show_review(describe_review(harness.id(harness.plan), audience, audience.language))
+    return capsys.readouterr().out
+
+
+def test_the_terminal_says_that_no_runner_tested_a_push_by_hand(capsys):
+    harness = start_with_delivery()
+    assert "no runner tested" not in print_review(harness, capsys)
+    harness.act(acts.Push("anna", WAZAA, 60, {"by_hand.py": "x = 1\n"}))
+    harness.settle()
+    address = "https://github.com/gerivdb/WAZAA/pull/60/commits"
+    assert f"no runner tested. Read them: {address}\n" in print_review(harness, capsys)
+
+
+def test_the_terminal_says_that_the_commit_of_a_repair_is_not_read_yet(capsys):
+    harness = start_with_delivery()
+    assert "not read yet" not in print_review(harness, capsys)
+    harness.says("anna", "WAZAA#60", "/ecos repair Round half to even.")
+    harness.settle()
+    delivered = runs.Delivered(branch="ecos/work", commit="b" * 40)
+    harness.end(harness.job(), Ending.PULL_REQUEST, pull_request=60, delivered=delivered)
+    assert "a newer commit, which ecos has not read yet" in print_review(harness, capsys)
+
+
+def test_a_review_that_lacks_a_reported_pull_request_says_so_and_offers_no_merge(capsys):
+    harness = RunHarness(2)
+    harness.deliver(harness.job())
+    job, anna = harness.job(), Visitor(harness, "anna")
+    harness.end(job, Ending.PULL_REQUEST, pull_request=61)
+
+    assert "(ecos has not read its pull request yet)" in print_review(harness, capsys)
+    assert "This review is incomplete" in anna.html(path_of(harness))
+    assert path_of(harness, "merge") not in anna.html(path_of(harness))
+    harness.act(harness.opening(job, 61))
+    harness.settle()
+    assert "This review is incomplete" not in anna.html(path_of(harness))
+    assert path_of(harness, "merge") in anna.html(path_of(harness))
 
 
 def test_a_request_for_changes_reaches_the_agent():

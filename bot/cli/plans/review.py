@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from bot.cli.output.formatting import show
 from bot.features.checks.plan import SHORT
 from bot.features.checks.review import Json
+from bot.state.feature_tables.merges import Stage
 
 
 def show_review(review: Json) -> None:
@@ -15,6 +16,8 @@ def show_review(review: Json) -> None:
         show("\nStill missing:")
     for issue in review["missing"]:
         reasons = "; ".join(issue["reasons"]) or "nobody has begun it"
+        if issue["has_unread_pull"]:
+            reasons = "ecos has not read its pull request yet"
         show(f"  {_name(issue['item'])}: {issue['status']} ({reasons})")
     for words in review["lines_without_issue"]:
         show(f"  {words}: no issue yet")
@@ -23,6 +26,14 @@ def show_review(review: Json) -> None:
 def _describe_pull(pull: Json) -> Iterator[str]:
     yield f"{_name(pull['item'])}, by {pull['by']}"
     yield f"  Checks: {_describe_checks(pull['checks'])}"
+    if pull["merge"]:
+        yield f"  {_describe_merge(pull['merge'], pull['item']['name'])}"
+    if pull["has_unread_push"]:
+        yield "  A runner has pushed a newer commit, which ecos has not read yet."
+    if pull["has_untested_commits"]:
+        repository = pull["item"]["url"].rsplit("/", 2)[0]
+        address = f"{repository}/pull/{pull['item']['number']}/commits"
+        yield f"  It has commits that no runner tested. Read them: {address}"
     if pull["changes_requested"]:
         yield "  Changes are requested."
     for issue in pull["issues"]:
@@ -33,11 +44,19 @@ def _describe_pull(pull: Json) -> Iterator[str]:
             yield from _describe_delivery(delivery)
 
 
+def _describe_merge(merge: Json, name: str) -> str:
+    if merge["stage"] == Stage.MERGED:
+        return "It is merged. ecos has not read the result yet."
+    if merge["stage"] == Stage.WAITING:
+        return f"@{merge['by']} asked to merge it: {name} {merge['words']}"
+    return f"The merge that @{merge['by']} asked for has stopped: {name} {merge['words']}"
+
+
 def _describe_checks(checks: Json) -> str:
     results = [f"{failure['name'] or 'a check'} failed" for failure in checks["failed"]]
     if checks["passed"]:
         results.append(f"{checks['passed']} passed")
-    return ", ".join(results) or "no results"
+    return ", ".join(results) or "none has finished"
 
 
 def _describe_delivery(delivery: Json) -> Iterator[str]:

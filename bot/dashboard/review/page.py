@@ -13,6 +13,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review import describe_review
 from bot.github.files.comparison import Commit
+from bot.state.feature_tables.merges import Stage
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
@@ -59,6 +60,8 @@ async def _prepare_row(row: Data, pull: IssueId, viewer: Viewer) -> None:
     row["may_read_code"] = is_served and (is_public or await viewer.may(Permission.READ, pull.repo))
     row["may_ask"] = row["repairable"] and await viewer.may(Permission.TRIAGE, pull.repo)
     row["may_merge"] = is_served and await viewer.may(Permission.WRITE, pull.repo)
+    stage = row["merge"] and row["merge"]["stage"]
+    row["is_being_merged"] = stage in (Stage.WAITING, Stage.MERGED)
     row.update(diff=None, other_commits=[], more_commits=0)
     for delivery in _list_deliveries(row):
         delivery.update(diff=None, merges=False, replaced=False)
@@ -91,6 +94,9 @@ def _add_branch(row: Data, branch: Branch) -> None:
     if row["head"] != branch.head:
         row["checks"] = {"passed": 0, "failed": []}
     row.update(head=branch.head, diff=branch.diff, more_commits=branch.more_commits)
+    delivered = {delivery["commit"] for delivery in _list_deliveries(row)}
+    row["has_untested_commits"] = bool(delivered) and branch.head not in delivered
+    row["has_unread_push"] = False
     listed = {commit.sha for commit in branch.commits}
     for delivery in _list_deliveries(row):
         delivery["replaced"] = delivery["commit"] not in listed and not branch.more_commits

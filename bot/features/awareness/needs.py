@@ -13,6 +13,7 @@ from bot.features.awareness.signal import NEEDS, Concern, Signal
 from bot.features.claims.runs.limits import budget_of
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN, Draft
+from bot.features.merging.texts import describe_stage
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
@@ -20,6 +21,7 @@ from bot.record.draft import EXPIRY
 from bot.state.feature_tables.agents import agent_named
 from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Need, need_of
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.merges import find_merge
 from bot.state.feature_tables.repairs import repair_of
 from bot.state.feature_tables.standing_back import stands_back
 from bot.state.model import State
@@ -83,7 +85,7 @@ def find_needs(
             entries.append(_build_stopped(item, state))
     pulls -= {signal.item for signal in needed if signal.rule is Concern.DROPPED}
     for pull in find_reviews(pulls, work):
-        key = _build_key(Wait.REVIEW, pull)
+        key = _build_review_key(pull, state)
         entries.append(Entry(key, Wait.REVIEW, pull, state.items[pull].created_at))
     for name, draft in find_proposals(audience, within):
         key = _build_key(Wait.PROPOSAL, name)
@@ -118,7 +120,8 @@ def describe(
     """Say in one line what waits, and what to do. ``language`` replaces the audience's."""
     if entry.signal:
         return sentence(entry.signal, audience, more, language)
-    say, state = TEXTS[language or audience.language], audience.state
+    language = language or audience.language
+    say, state = TEXTS[language], audience.state
     if entry.rule is Wait.STANDS_BACK:
         text = say.stands_back()
     elif entry.rule is Wait.OUT_OF_REACH:
@@ -136,9 +139,8 @@ def describe(
         repository = state.repositories[entry.item.repo].snapshot.name
         pages, number = f"{audience.pages}/{repository}", entry.item.number
         if entry.rule is Wait.REVIEW:
-            approved = bool(repair_of(entry.item, state).approvers)
             address = Markdown(f"{pages}/pull/{number}")
-            text = say.review(item=item, approved=approved, address=address)
+            text = _describe_review(entry.item, address, audience, language)
         elif entry.rule is Wait.PROPOSAL:
             comment = OPEN.of(state)[DraftId(entry.name)].comment
             address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
@@ -146,6 +148,31 @@ def describe(
         else:
             text = say.stopped(item=item, name=str(audience.short(entry.item)))
     return str(say.with_more(text=text, more=more))
+
+
+def _describe_review(
+    pull: IssueId, address: Markdown, audience: Audience, language: Language
+) -> Markdown:
+    """Say that ``pull`` waits for a review, or what has become of the request to merge it."""
+    say, item = TEXTS[language], audience.name(pull) + audience.title(pull)
+    merge = find_merge(pull, audience.state)
+    if merge is None:
+        approved = bool(repair_of(pull, audience.state).approvers)
+        return say.review(item=item, approved=approved, address=address)
+    request, pinned = merge
+    words = describe_stage(pinned.stage, language)
+    return say.merge(
+        item=item, by=request.by.login, stopped=pinned.has_stopped, words=words, address=address
+    )
+
+
+def _build_review_key(pull: IssueId, state: State) -> str:
+    """Build the key, which is a new one when a merge has stopped: that needs the user again."""
+    match find_merge(pull, state):
+        case request, pinned if pinned.has_stopped:
+            return _build_key(Wait.REVIEW, pull, request.entry)
+        case _:
+            return _build_key(Wait.REVIEW, pull)
 
 
 def find_proposals(

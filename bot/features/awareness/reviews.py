@@ -4,6 +4,7 @@ from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
 from bot.orchestrator.say.plan_order import order_of
+from bot.state.feature_tables.merges import find_merge
 from bot.state.feature_tables.repairs import causes, is_agents, is_given_up, open_requests
 from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
 from bot.state.model import State
@@ -37,11 +38,16 @@ def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
 
 
 def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
-    """Tell whether it is a reviewer's turn. Agents hand in their work as drafts."""
+    """Tell whether it is a reviewer's turn. Agents hand in their work as drafts.
+
+    Whoever asked for a merge is to see what has become of it.
+    """
     state = work.state
     known = state.items.get(pull)
     if known is None or not known.is_open_pull or pull.repo not in work.watched:
         return False
+    if find_merge(pull, state):
+        return True
     if is_agents(pull, state):
         if causes(pull, state) or is_given_up(pull, state) or _waits_for_ci(pull, state):
             return False

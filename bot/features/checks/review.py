@@ -3,17 +3,22 @@
 from typing import Any
 
 from bot.features.checks.verdict import find_head, state_words
+from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Dependency
 from bot.orchestrator.say.plan_order import Step, merge_order
 from bot.record.snapshots import RunSnapshot
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.deliveries import DELIVERIES, Delivery
+from bot.state.feature_tables.merges import find_merge
 from bot.state.feature_tables.repairs import is_agents, issue_of, open_requests, repair_of
 from bot.state.feature_tables.runs import Blame, blame_failure, head_runs
+from bot.state.model import State
 from bot.text.markdown.strip import without_markup
 from bot.vocabulary import IssueId, Language, TextId
 from bot.work.plan import contained, list_open_tasks, progress
+from bot.work.reasons import TAKEN
 from bot.work.texts import reason_words
 
 Json = dict[str, Any]
@@ -22,8 +27,8 @@ Json = dict[str, Any]
 def describe_review(plan: IssueId, audience: Audience, language: Language) -> Json:
     """Describe the open pull requests of ``plan`` in merge order, and the work that none of them brings."""
     order = merge_order(plan, audience)
-    pulls = [_describe_pull(step, audience, is_stopped=False) for step in order.free]
-    pulls += [_describe_pull(step, audience, is_stopped=True) for step in order.stopped]
+    pulls = [_describe_pull(step, audience, language, is_stopped=False) for step in order.free]
+    pulls += [_describe_pull(step, audience, language, is_stopped=True) for step in order.stopped]
     brought = {step.item for step in (*order.free, *order.stopped)}
     brought |= {issue for pull in brought for issue in _list_issues(pull, audience)}
     work = audience.work
@@ -46,15 +51,21 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
     }
 
 
-def _describe_pull(step: Step, audience: Audience, *, is_stopped: bool) -> Json:
+def _describe_pull(step: Step, audience: Audience, language: Language, *, is_stopped: bool) -> Json:
     """``is_stopped``: merging the pull requests before it is not enough."""
     pull, state = step.item, audience.state
     runs = head_runs(pull, state)
     branches = BRANCHES.of(state).get(pull)
+    head = find_head(pull, state)
+    delivered = _list_delivered_commits(pull, state)
+    is_tested = any(head in commits for commits in delivered)
     return {
         "item": audience.describe(pull),
         "by": repair_of(pull, state).maker or f"@{state.items[pull].author.login}",
-        "head": find_head(pull, state) or None,
+        "head": head or None,
+        "has_untested_commits": bool(head and delivered) and not is_tested,
+        "has_unread_push": any(head in commits and head != commits[-1] for commits in delivered),
+        "merge": _describe_merge(pull, state, language),
         "side_branch": bool(branches and branches.base),
         "checks": {
             "passed": sum(not run.failed for run in runs),
@@ -69,6 +80,25 @@ def _describe_pull(step: Step, audience: Audience, *, is_stopped: bool) -> Json:
             _describe_issue(issue, pull, audience) for issue in _list_issues(pull, audience)
         ],
     }
+
+
+def _list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
+    """List the commits that runners pushed to ``pull``: for each issue that has some, the oldest first."""
+    by_issue = (
+        [delivery.commit for delivery in deliveries if delivery.pull == pull]
+        for deliveries in DELIVERIES.of(state).values()
+    )
+    return [commits for commits in by_issue if commits]
+
+
+def _describe_merge(pull: IssueId, state: State, language: Language) -> Json | None:
+    """Describe the request to merge ``pull``. ``words`` follow the name of the pull request."""
+    found = find_merge(pull, state)
+    if found is None:
+        return None
+    request, pinned = found
+    words = without_markup(describe_stage(pinned.stage, language))
+    return {"by": request.by.login, "stage": pinned.stage.value, "words": words}
 
 
 def _describe_failure(run: RunSnapshot, pull: IssueId, audience: Audience) -> Json:
@@ -125,10 +155,13 @@ def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
 def _describe_missing(issue: IssueId, audience: Audience, language: Language) -> Json:
     standing = audience.work.standing(issue)
     reasons = (reason_words(reason, audience.short, language) for reason in standing.reasons)
+    run = AGENT_RUNS.of(audience.state).get(issue)
+    is_unread = bool(run and run.pull and run.pull not in audience.state.items)
     return {
         "item": audience.describe(issue),
         "status": standing.status.value,
         "reasons": [without_markup(reason) for reason in reasons],
+        "has_unread_pull": is_unread and standing.status in TAKEN,
     }
 
 

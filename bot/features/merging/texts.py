@@ -13,7 +13,7 @@ from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import PinnedPull, Stage
 from bot.text.templates import Markdown, Texts
-from bot.vocabulary import IssueId
+from bot.vocabulary import IssueId, Language
 
 TEXTS = Texts(__file__)
 
@@ -54,6 +54,11 @@ class MergeFinished(Message):
 
     item: IssueId
     pulls: tuple[PinnedPull, ...]
+
+
+def describe_stage(stage: Stage, language: Language) -> Markdown:
+    """Say where a pull request stands, in words that follow its name."""
+    return TEXTS[language].stage(stage=stage.value)
 
 
 def _join_rows(head: str, rows: Iterable[str], audience: Audience) -> str:

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.frozen import dataclass
+from bot.frozen import dataclass, replace
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -47,6 +47,10 @@ class PinnedPull:
     ready_at: Instant = Instant(0)
     is_for_side_branch: bool = False
 
+    @property
+    def has_stopped(self) -> bool:
+        return self.stage not in (Stage.WAITING, Stage.MERGED)
+
 
 @dataclass(frozen=True, slots=True)
 class MergeRequest:
@@ -80,3 +84,24 @@ def list_held_pulls(state: State) -> set[IssueId]:
 
 def is_held_for_merge(pull: IssueId, state: State) -> bool:
     return pull in list_held_pulls(state)
+
+
+def find_merge(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
+    """Find the request that waits to merge ``pull``, or else the last one, unless that was cancelled.
+
+    After a push, the reason for which it stopped may be gone, so its stage is then ``NEW_COMMIT``.
+    """
+    found = [
+        (request, pinned)
+        for request in MERGE_REQUESTS.of(state).values()
+        for pinned in request.pulls
+        if pinned.pull == pull
+    ]
+    if not found:
+        return None
+    request, pinned = max(found, key=lambda pair: (pair[1].stage is Stage.WAITING, pair[0].entry))
+    if pinned.stage is Stage.CANCELLED:
+        return None
+    if pinned.has_stopped and state.heads.get(pull, pinned.head) != pinned.head:
+        pinned = replace(pinned, stage=Stage.NEW_COMMIT)
+    return request, pinned

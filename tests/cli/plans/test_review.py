@@ -20,7 +20,7 @@ def test_the_review_follows_the_merge_order(ecos, monkeypatch):
     assert ecos("plan", harness.plan).out == (
         f"{answer['message']}\n\n"
         "WAZAA#60 Fix, by coder\n"
-        "  Checks: no results\n"
+        "  Checks: none has finished\n"
         f"  {harness.issue} A part\n\n"
         "Still missing:\n"
         f"  {later} A part: blocked (waits for {harness.issue})\n"

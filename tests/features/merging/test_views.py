@@ -1,0 +1,53 @@
+"""The brief, ``ecos plan`` and the review page show what has become of a request to merge."""
+
+from bot.cli.client.ledger import Opened
+from bot.cli.plans.review import show_review
+from bot.features.awareness.needs import describe, list_needs
+from bot.features.checks.review import describe_review
+from bot.lab.sandbox import acts
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.merging.desk import FIRST, PULLS, Desk
+
+
+def test_a_request_is_shown_while_it_waits_and_when_it_has_stopped(capsys):
+    desk = Desk()
+    desk.start_checks()
+    anna, page = Visitor(desk, "anna"), f"/review/gerivdb/{desk.plan.replace('#', '/')}"
+
+    def read_views():
+        audience = Opened(desk.history, desk.state).audience()
+        (need,) = (entry for entry in list_needs(audience) if entry.item == desk.id(FIRST))
+        show_review(describe_review(desk.id(desk.plan), audience, audience.language))
+        brief = "\n".join(describe(need, audience, language=language) for language in Language)
+        return need.key, brief, capsys.readouterr().out, anna.html(page)
+
+    first_key, brief, plan, shown = read_views()
+    assert "waits for your review" in brief
+    assert "Checks: none has finished" in plan
+    assert "no check has finished" in shown
+    assert "Merge in this order" in shown
+
+    desk.merge()
+    key, brief, plan, shown = read_views()
+    assert key == first_key
+    assert "asked for a merge" in brief
+    assert "a demandé une fusion" in brief
+    assert plan.count("asked to merge it") == len(PULLS)
+    assert "merge requested" in shown
+    assert "Show the merge" in shown
+    assert "Merge in this order" not in shown
+
+    desk.end_status(FIRST, state="failure")
+    desk.settle()
+    key, brief, plan, shown = read_views()
+    assert key != first_key
+    assert "s\u2019est arrêtée" in brief
+    for view in (brief, plan, shown):
+        assert "stopped" in view
+        assert "has a failed check" in view
+    assert "Merge in this order" in shown
+
+    desk.do(acts.Push, FIRST)
+    desk.settle()
+    assert all("has a new commit" in view for view in read_views()[1:])
