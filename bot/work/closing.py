@@ -7,6 +7,7 @@ from typing import Protocol
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import closed_by, is_promised
+from bot.state.feature_tables.joint_runs import list_members
 from bot.state.model import State
 from bot.state.repo_settings import closes_issues
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
@@ -41,7 +42,7 @@ class Model(Protocol):
 
 
 def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
-    """The open issues that the description of ``pull`` closes, and those whose holder named it in ``done``.
+    """The open issues that the description of ``pull`` closes, whose holder named it in ``done``, or that joined it.
 
     Empty while its branches are unknown. Statements that an earlier version of ecos read are left out.
     """
@@ -64,11 +65,15 @@ def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
         promised = is_promised(Link(pull, Relation.CLOSES, issue), state)
         if promised and _is_open_issue(issue, work) and found.get(issue) is not Closer.GITHUB:
             found[issue] = Closer.ECOS
-    return {
+    found = {
         issue: by
         for issue, by in found.items()
         if state.links[Link(pull, Relation.CLOSES, issue)].stands
     }
+    for issue in list_members(pull, state):
+        if _is_open_issue(issue, work):
+            found.setdefault(issue, Closer.SIDE_BRANCH if branches.base else Closer.ECOS)
+    return found
 
 
 def list_issues_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:

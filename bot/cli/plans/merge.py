@@ -12,7 +12,7 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_run
 from bot.config.settings import read_settings
 from bot.errors import Outage, UserMistake
-from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Shown
+from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Row, Shown
 from bot.features.merging.operations import LIST, REQUEST
 from bot.features.merging.policy_key import turn_on_merging
 from bot.state.feature_tables.merges import Stage
@@ -51,6 +51,9 @@ def merge_command(
     listed = as_operator(environment, LIST, ListMerge(item))
     for line in _describe(listed):
         show(line, err=wants_json())
+    if listed.is_merged:
+        message = f"Nothing to do: everything of {listed.item} is merged already."
+        return _show_outcome(listed, (), message)
     if not listed.pulls:
         raise UserMistake(f"no open pull request of {listed.item} can be merged")
     if not listed.is_on:
@@ -59,7 +62,7 @@ def merge_command(
         raise UserMistake("nothing was merged")
     shown = tuple(Shown(row.item, row.head, row.base) for row in listed.pulls)
     as_operator(environment, REQUEST, RequestMerge(item, shown, despite_checks))
-    show("ecos goes on after Ctrl+C. `ecos merge ITEM --cancel` stops it.", err=True)
+    show(f'ecos goes on after Ctrl+C. `ecos merge "{listed.item}" --cancel` stops it.', err=True)
     return _report(listed, _follow(environment, item))
 
 
@@ -77,6 +80,8 @@ def _describe(listed: MergeList) -> Iterator[str]:
         yield f"{place}. {row.item} at {row.head[:7]} into {row.base}: {one_line(row.title)}"
     for row in listed.left_out:
         yield f"Left out: {row.item} {row.note}"
+    for row in listed.warnings:
+        yield f"Warning: {row.item} {row.note}"
 
 
 def _offer_to_turn_on(environment: Mapping[str, str], listed: MergeList, *, may_ask: bool) -> None:
@@ -85,7 +90,10 @@ def _offer_to_turn_on(environment: Mapping[str, str], listed: MergeList, *, may_
         raise UserMistake(OFF)
     file = read_settings(environment, complete=False).policy_file
     show(OFFER, err=True)
-    if file is None or not click.confirm(f"Set `merge: true` in {file}?", err=True):
+    if file is None:
+        raise UserMistake(OFF)
+    file = file.resolve()
+    if not click.confirm(f"Set `merge: true` in {file}?", err=True):
         raise UserMistake(OFF)
     turn_on_merging(file)
     for _ in range(POLICY_LOOKS):
@@ -119,15 +127,21 @@ def _follow(environment: Mapping[str, str], item: str) -> MergeList:
 
 def _report(listed: MergeList, ended: MergeList) -> int:
     merged = [row for row in ended.request if row.stage == Stage.MERGED]
-    is_complete = len(merged) == len(ended.request)
     message = f"Merged {len(merged)} of {counted(len(ended.request), 'pull request')}."
-    if not is_complete:
+    if len(merged) < len(ended.request):
         message += " To go on, run this command again."
+    return _show_outcome(listed, ended.request, message)
+
+
+def _show_outcome(listed: MergeList, requested: tuple[Row, ...], message: str) -> int:
+    """Print the result, and return the exit code."""
+    is_complete = all(row.stage == Stage.MERGED for row in requested)
     result = {
         "ok": is_complete,
-        "item": ended.item,
-        "pull_requests": [asdict(row) for row in ended.request],
+        "item": listed.item,
+        "pull_requests": [asdict(row) for row in requested],
         "left_out": [asdict(row) for row in listed.left_out],
+        "warnings": [asdict(row) for row in listed.warnings],
         "message": message,
     }
     show_result(result, [message])

@@ -10,7 +10,12 @@ from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import RequestMerge, Shown
 from bot.features.merging.listing import Listing, fetch_listing
 from bot.features.merging.policy_key import turn_on_merging
-from bot.features.merging.tools.service import cancel_merge, describe_merge, request_merge
+from bot.features.merging.tools.service import (
+    ListOutdated,
+    cancel_merge,
+    describe_merge,
+    request_merge,
+)
 from bot.vocabulary import IssueId, Permission
 
 POLICY_LOOKS, POLICY_PAUSE = 50, 0.2
@@ -51,6 +56,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> Data:
         "pulls": [asdict(row) for row in described.pulls],
         "unreviewed": [asdict(row) for row in unreviewed],
         "left_out": [asdict(row) for row in described.left_out],
+        "warnings": [asdict(row) for row in described.warnings],
+        "is_merged": described.is_merged,
         "progress": [asdict(row) for row in described.request],
         "shown": json.dumps([[row.item, row.head, row.base] for row in described.pulls]),
         "is_on": described.is_on,
@@ -66,18 +73,21 @@ async def _act(viewer: Viewer, request: Request) -> None:
     if not (await viewer.role(item.repo)).covers(Permission.WRITE):
         raise Forbidden(_NO_RIGHT)
     if form.get("do") == "cancel":
-        await cancel_merge(calls, item)
+        await cancel_merge(calls, item, viewer.audience)
     elif form.get("do") == "turn-on":
         await _turn_on(viewer, request)
     else:
         shown = _read_shown(form.get("shown", ""))
         asked = RequestMerge(viewer.item(item)["name"], shown, "despite_checks" in form)
-        await request_merge(calls, viewer.user, item, viewer.audience, asked)
+        try:
+            await request_merge(calls, viewer.user, item, viewer.audience, asked)
+        except ListOutdated as outdated:
+            raise UserMistake(outdated.explain(viewer.audience.state.policy.language)) from None
 
 
 def _read_shown(field: str) -> tuple[Shown, ...]:
     try:
-        return tuple(Shown(*row) for row in json.loads(field))
+        return tuple(Shown(*map(str, row)) for row in json.loads(field))
     except (ValueError, TypeError, RecursionError):
         outdated = message("This form is out of date. Go back, reload the page, and try again.")
         raise UserMistake(outdated) from None

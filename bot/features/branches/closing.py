@@ -1,7 +1,7 @@
 """Closes the issues that a merge settles and that GitHub leaves open.
 
 These are issues that the description names in words which GitHub does not know, where ``close_issues`` is on; and
-issues whose holder named the pull request in ``done``.
+issues whose holder named the pull request in ``done``, or that have joined it.
 """
 
 from collections.abc import Iterator
@@ -28,6 +28,7 @@ from bot.state import table
 from bot.state.feature_tables.agents import is_mute
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import closed_by, is_promised
+from bot.state.feature_tables.joint_runs import MEMBERS, has_state, list_members
 from bot.state.feature_tables.silence import silent_until
 from bot.state.keys import item_key
 from bot.state.model import State
@@ -72,7 +73,8 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
     if is_imported(inbound):
         return
     state = changes.after
-    pulls = dict(_promised(changes)) | dict(_stated_closings(inbound, situation, state))
+    pulls = dict(_promised(changes)) | dict(_list_joined(changes))
+    pulls |= dict(_stated_closings(inbound, situation, state))
     for issue, pull in pulls.items():
         at = state.since.get(pull, situation.now)
         if not _is_unchanged(issue, at, state) or not adoption.adopted(issue.repo, state):
@@ -114,6 +116,23 @@ def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
             yield link.target, link.source
 
 
+def _list_joined(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
+    """List the issues whose commit is newly on the default branch, if their pull request's description lacks them."""
+    before, after = changes.before, changes.after
+    members = (MEMBERS.of(after).get(issue) for issue in MEMBERS.changed(before, after))
+    newly_joined = {member.pull for member in members if member and member.pull}
+    for pull in sorted({*changes.faces, *BRANCHES.changed(before, after), *newly_joined}):
+        landed_before = _list_landed_members(pull, before)
+        for issue in _list_landed_members(pull, after):
+            if issue not in landed_before and not _by_github(pull, issue, after):
+                yield issue, pull
+
+
+def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
+    has_landed = has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
+    return list(list_members(pull, state)) if has_landed else []
+
+
 def _by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
     """Whether GitHub closes ``issue`` too, and says so itself."""
     statement = state.statements.get(Origin(pull))
@@ -128,7 +147,7 @@ def _is_unchanged(issue: IssueId, at: Instant, state: State) -> bool:
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     for pull in carried_by(inbound, state):
-        yield from map(item_key, closed_by(pull, state))
+        yield from map(item_key, (*closed_by(pull, state), *list_members(pull, state)))
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:

@@ -37,7 +37,10 @@ class ListMerge:
 
 @dataclass(frozen=True, slots=True)
 class MergeList:
-    """``pulls``: what a new request would merge, in order. ``request``: how the last one stands."""
+    """``pulls``: what a new request would merge, in order. ``request``: how the last one stands.
+
+    ``warnings``: what is unfinished, although it stops nothing. ``is_merged``: all the work is merged already.
+    """
 
     item: str
     is_on: bool
@@ -46,6 +49,8 @@ class MergeList:
     left_out: tuple[Row, ...]
     request: tuple[Row, ...]
     is_running: bool
+    warnings: tuple[Row, ...] = ()
+    is_merged: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,11 +5,13 @@ from collections.abc import Iterable
 from bot.commands.arguments import Filling
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
-from bot.features.merging.facts import LASTS, MergeRequested
-from bot.features.merging.listing import LeftOut, Listing, fetch_listing, may_merge
+from bot.features.merging.caveats import Caveat
+from bot.features.merging.facts import LASTS, MergeReported, MergeRequested
+from bot.features.merging.listing import LeftOut, Listing, fetch_listing, find_pulls, may_merge
 from bot.features.merging.reading import MergeablePull, find_remote
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefused, Refusal
+from bot.features.merging.write import is_under_way
 from bot.frozen import dataclass
 from bot.github.objects import instant
 from bot.github.own.agent_mark import has_agent_mark
@@ -28,7 +30,7 @@ from bot.record.kind import kind
 from bot.record.message import MistakeKind, NotRun
 from bot.record.observed import EarlierAnswer, Hindrance
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.merges import MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, Stage
 from bot.state.feature_tables.standing_back import stands_back
 from bot.state.keys import item_key
 from bot.state.model import State
@@ -62,6 +64,16 @@ class MergeListed(Detail):
     left_out: tuple[LeftOut, ...]
     unproven: tuple[UnprovenHead, ...]
     may_write: bool
+    caveats: tuple[Caveat, ...] = ()
+    is_merged: bool = False
+
+
+@kind("merge-cancellable")
+class MergeCancellable(Detail):
+    """The open ``pulls`` of a comment's thread. ``is_under_way``: a merge may be on its way to GitHub."""
+
+    pulls: tuple[IssueId, ...]
+    is_under_way: bool
 
 
 def _read(filling: Filling) -> Merge:
@@ -95,14 +107,36 @@ ROW = CommandSpec(
 )
 
 
-async def _list_for_comment(asked: Asked, asking: Asking) -> Answers:
+async def _look_up(asked: Asked, asking: Asking) -> Answers:
+    """Find what the commands of a text need. Raises Outage."""
+    details: list[Detail] = []
+    commands = [command for command, _ in asked.commands if isinstance(command, Merge)]
+    if any(command.cancel for command in commands):
+        details += _list_cancellable(asked)
+    if any(not command.cancel for command in commands) and asked.state.policy.merge:
+        details += await _list_for_comment(asked, asking)
+    return tuple(details), ()
+
+
+def _list_cancellable(asked: Asked) -> tuple[MergeCancellable, ...]:
+    written, state = asked.inbound, asked.state
+    if not isinstance(written, CommentWritten) or written.item.id not in state.items:
+        return ()
+    item = written.item.id
+    pulls = find_pulls(item, _make_audience(item, asked))
+    return (MergeCancellable(tuple(sorted(pulls)), is_under_way(item, state)),)
+
+
+def _make_audience(item: IssueId, asked: Asked) -> Audience:
+    where = asked.state.repositories[item.repo].snapshot
+    return Audience(asked.state, lambda _: None, "", where, asked.now)
+
+
+async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, ...]:
     """Give a listing only for a comment that a person has just written. Raises Outage."""
     written, state = asked.inbound, asked.state
-    commands = [command for command, _ in asked.commands if isinstance(command, Merge)]
-    if all(command.cancel for command in commands) or not state.policy.merge:
-        return (), ()
     if not isinstance(written, CommentWritten) or not await _is_by_person(written, asked, asking):
-        return (), ()
+        return ()
 
     async def send(call: Call) -> Outcome:
         (outcome,) = await ask(asking, (call,), asked.own)
@@ -110,16 +144,17 @@ async def _list_for_comment(asked: Asked, asking: Asking) -> Answers:
 
     item, comment = written.item.id, written.comment
     if item not in state.items:
-        return (MergeListed((), (), (), may_write=True),), ()
+        return (MergeListed((), (), (), may_write=True),)
     if not await may_merge(comment.author, [item], state, send):
-        return (MergeListed((), (), (), may_write=False),), ()
-    where = state.repositories[item.repo].snapshot
-    audience = Audience(state, lambda _: None, "", where, asked.now)
-    listing = await fetch_listing(item, audience, send, comment.created_at)
+        return (MergeListed((), (), (), may_write=False),)
+    listing = await fetch_listing(item, _make_audience(item, asked), send, comment.created_at)
     asked.wanted.update(map(item_key, listing.pulls))
     unproven = await _list_unproven(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
-    return (MergeListed(listing.pin(), listing.left_out, unproven, may_write),), ()
+    listed = MergeListed(
+        listing.pin(), listing.left_out, unproven, may_write, listing.caveats, listing.is_merged
+    )
+    return (listed,)
 
 
 async def _is_by_person(written: CommentWritten, asked: Asked, asking: Asking) -> bool:
@@ -164,8 +199,7 @@ def _answer(command: Merge, speaker: Speaker, situation: Situation) -> Answer:
     assert speaker.origin is not None, "the command is only for threads"
     item, state = speaker.origin.item, situation.known
     if command.cancel:
-        cancellations = list_cancellations(item, state)
-        return Answer(MergeCancelled(had_request=bool(cancellations)), cancellations)
+        return _cancel(item, situation)
     if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
         return Answer(NotRun(Hindrance.OVERRULED, ROW.name))  # It was answered before a restore.
     if stands_back(state):
@@ -178,13 +212,27 @@ def _answer(command: Merge, speaker: Speaker, situation: Situation) -> Answer:
     if not listed.may_write:
         return Answer(MergeRefused(Refusal.NO_RIGHT))
     if not listed.pulls:
-        return Answer(MergeRefused(Refusal.NOTHING, left_out=listed.left_out))
+        why = Refusal.MERGED if listed.is_merged else Refusal.NOTHING
+        return Answer(MergeRefused(why, left_out=listed.left_out, caveats=listed.caveats))
     if listed.unproven:
         changed = tuple(head.pull for head in listed.unproven)
         return Answer(MergeRefused(Refusal.CHANGED, changed), _date_heads(listed.unproven, state))
     by = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(by, speaker.at, listed.pulls, command.despite_checks)
-    return Answer(MergeAccepted(listed.pulls, listed.left_out), (MergeRequested(item, request),))
+    accepted = MergeAccepted(listed.pulls, listed.left_out, listed.caveats)
+    return Answer(accepted, (MergeRequested(item, request),))
+
+
+def _cancel(item: IssueId, situation: Situation) -> Answer:
+    """Cancel what waits. The reply is also the report of the thread's request, unless a merge may still arrive."""
+    state, seen = situation.known, situation.observed.details.get(MergeCancellable)
+    cancellations = list_cancellations(item, seen.pulls if seen else (), state)
+    request = MERGE_REQUESTS.of(state).get(item)
+    if request is None or not request.waiting or seen is None or seen.is_under_way:
+        return Answer(MergeCancelled(had_request=bool(cancellations)), cancellations)
+    ended = tuple(pinned for pinned in request.pulls if pinned.stage is not Stage.WAITING)
+    reply = MergeCancelled(had_request=True, ended=ended)
+    return Answer(reply, (*cancellations, MergeReported(item)))
 
 
 def _date_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[HeadObserved, ...]:
@@ -209,4 +257,4 @@ def _find_subject(command: Merge) -> Subject:
 
 
 MEANING = CommandHandler(Merge, _answer, subject=_find_subject, in_order=True)
-NEEDS = Needs(lambda inbound, state: (), ask=_list_for_comment)
+NEEDS = Needs(lambda inbound, state: (), ask=_look_up)

@@ -6,7 +6,14 @@ from dataclasses import replace
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Findings, findings
 from bot.state.feature_tables.claims import closed_by, closers
+from bot.state.feature_tables.joint_runs import list_members
+from bot.state.model import State
 from bot.vocabulary import IssueId
+
+
+def list_issues(pull: IssueId, state: State) -> set[IssueId]:
+    """List the issues that ``pull`` closes. One may have joined it before its description says so."""
+    return {*closed_by(pull, state), *list_members(pull, state)}
 
 
 def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
@@ -15,7 +22,7 @@ def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueI
     GitHub closes the issues a moment after the merge, and ecos may learn of both much later.
     """
     state, finished = audience.state, set(merged)
-    for issue in {issue for pull in merged for issue in closed_by(pull, state)}:
+    for issue in {issue for pull in merged for issue in list_issues(pull, state)}:
         if all(closer in merged or not audience.open(closer) for closer in closers(issue, state)):
             finished.add(issue)
     return finished

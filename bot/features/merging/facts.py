@@ -16,10 +16,14 @@ KEPT = Duration(7 * DAY)
 
 @kind("merge-called")
 class MergeCalled(FeatureInbound):
-    """Somebody asks to merge on the terminal or the dashboard. Without a ``request``, they cancel."""
+    """Somebody asks to merge on the terminal or the dashboard. Without a ``request``, they cancel.
+
+    ``pulls``: the pull requests of ``item``, for a cancellation.
+    """
 
     item: IssueId
     request: MergeRequest | None
+    pulls: tuple[IssueId, ...] = ()
 
 
 @kind("merge-step-due")

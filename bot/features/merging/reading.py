@@ -139,7 +139,6 @@ async def is_any_unmet(obstacles: Iterable[IssueId], state: State, send: Send) -
     return False
 
 
-async def fetch_open_pull(pull: IssueId, state: State, send: Send) -> MergeablePull | None:
+async def fetch_pull(pull: IssueId, state: State, send: Send) -> MergeablePull | None:
     remote = find_remote(pull.repo, state, send)
-    shown = await remote.fetch_pull(pull.number) if remote else None
-    return shown if shown and shown.state == "open" else None
+    return await remote.fetch_pull(pull.number) if remote else None

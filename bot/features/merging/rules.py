@@ -1,6 +1,6 @@
 """Decides the calls of the terminal and the dashboard, and the steps of a request. Pure."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from bot.features.merging.facts import (
     MergeCalled,
@@ -25,13 +25,15 @@ from bot.state.model import State
 from bot.vocabulary import IssueId
 
 
-def list_cancellations(item: IssueId, state: State) -> tuple[MergeEnded, ...]:
-    """List the facts that cancel the request for ``item``, and take ``item`` out of those for plans."""
+def list_cancellations(
+    item: IssueId, pulls: Collection[IssueId], state: State
+) -> tuple[MergeEnded, ...]:
+    """List the facts that cancel the request for ``item``, and take ``item`` and its ``pulls`` out of all others."""
     return tuple(
         MergeEnded(asked, pinned.pull, Stage.CANCELLED)
         for asked, request in sorted(MERGE_REQUESTS.of(state).items())
         for pinned in request.waiting
-        if item in (asked, pinned.pull)
+        if item in (asked, pinned.pull) or pinned.pull in pulls
     )
 
 
@@ -39,8 +41,10 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
     match inbound:
         case MergeCalled(item, request) if request is not None:
             return Decision((MergeRequested(item, request), OperatorAnswered(())))
-        case MergeCalled(item):
-            return Decision((*list_cancellations(item, situation.known), OperatorAnswered(())))
+        case MergeCalled(item, _, pulls):
+            return Decision(
+                (*list_cancellations(item, pulls, situation.known), OperatorAnswered(()))
+            )
         case MergeStepDue():
             return _decide_step(inbound, situation.known)
         case MergeReportDue(item):

@@ -5,6 +5,7 @@ from enum import StrEnum
 from typing import ClassVar
 
 from bot.features.merging import facts
+from bot.features.merging.caveats import Caveat
 from bot.features.merging.listing import LeftOut
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText
@@ -16,6 +17,7 @@ from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 
 TEXTS = Texts(__file__)
+PLAN_COMMAND = "/ecos plan"
 
 
 class Refusal(StrEnum):
@@ -24,6 +26,7 @@ class Refusal(StrEnum):
     NO_RIGHT = "no-right"
     NOTHING = "nothing"
     CHANGED = "changed"
+    MERGED = "merged"
 
 
 @kind("merge-refused")
@@ -35,17 +38,22 @@ class MergeRefused(Message):
     why: Refusal
     changed: tuple[IssueId, ...] = ()
     left_out: tuple[LeftOut, ...] = ()
+    caveats: tuple[Caveat, ...] = ()
 
 
 @kind("merge-accepted")
 class MergeAccepted(Message):
     pulls: tuple[PinnedPull, ...]
     left_out: tuple[LeftOut, ...] = ()
+    caveats: tuple[Caveat, ...] = ()
 
 
 @kind("merge-cancelled")
 class MergeCancelled(Message):
+    """``ended``: the pull requests of the request that were merged or stopped before."""
+
     had_request: bool
+    ended: tuple[PinnedPull, ...] = ()
 
 
 @kind("merge-finished")
@@ -68,10 +76,26 @@ def _join_rows(head: str, rows: Iterable[str], audience: Audience) -> str:
     return f"{head}\n\n{body}\n\n" if body else ""
 
 
+def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> str:
+    """Say why a pull request is left out. ``command`` shows its dependencies to this reader."""
+    names = Markdown(", ").join(map(audience.name, filter(audience.readable, row.waits_for)))
+    return str(TEXTS[language].omission(why=row.why.value, names=names, command=command))
+
+
+def _write_caveats(caveats: Iterable[Caveat], audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    rows = (
+        f"{audience.name(caveat.item)} {say.concern(why=caveat.why.value)}"
+        for caveat in caveats
+        if audience.readable(caveat.item)
+    )
+    return _join_rows(say.unfinished(), rows, audience)
+
+
 def _write_left_out(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
-        f"{audience.name(row.pull)} {say.omission(why=row.why.value)}"
+        f"{audience.name(row.pull)} {explain_omission(row, audience, audience.language, PLAN_COMMAND)}"
         for row in left_out
         if audience.readable(row.pull)
     )
@@ -81,7 +105,8 @@ def _write_left_out(left_out: Iterable[LeftOut], audience: Audience) -> str:
 def _write_refusal(message: MergeRefused, audience: Audience) -> str:
     names = Markdown(", ").join(map(audience.name, filter(audience.readable, message.changed)))
     refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
-    return f"{refusal}\n\n{_write_left_out(message.left_out, audience)}".strip()
+    left_out = _write_left_out(message.left_out, audience)
+    return f"{refusal}\n\n{left_out}{_write_caveats(message.caveats, audience)}".strip()
 
 
 def _write_acceptance(message: MergeAccepted, audience: Audience) -> str:
@@ -92,15 +117,27 @@ def _write_acceptance(message: MergeAccepted, audience: Audience) -> str:
         if audience.readable(pinned.pull)
     )
     accepted = _join_rows(say.accepted(), rows, audience)
-    return f"{accepted}{_write_left_out(message.left_out, audience)}{say.how_to_cancel()}"
+    left_out = _write_left_out(message.left_out, audience)
+    return f"{accepted}{left_out}{_write_caveats(message.caveats, audience)}{say.how_to_cancel()}"
+
+
+def _write_cancellation(message: MergeCancelled, audience: Audience) -> str:
+    cancelled = TEXTS[audience.language].cancelled(known=message.had_request)
+    if not any(audience.readable(pinned.pull) for pinned in message.ended):
+        return cancelled
+    return f"{cancelled}\n\n{_write_outcomes(message.ended, audience)}"
 
 
 def _write_report(message: MergeFinished, audience: Audience) -> str:
+    return _write_outcomes(message.pulls, audience)
+
+
+def _write_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
-    pulls = [pinned for pinned in message.pulls if audience.readable(pinned.pull)]
+    pulls = [pinned for pinned in ended if audience.readable(pinned.pull)]
     merged = [audience.name(pinned.pull) for pinned in pulls if pinned.stage is Stage.MERGED]
     stopped = [
-        f"{audience.name(pinned.pull)} {say.stage(stage=pinned.stage.value)}"
+        f"{audience.name(pinned.pull)} {say.stage(stage=pinned.stage.value, command=PLAN_COMMAND)}"
         for pinned in pulls
         if pinned.stage is not Stage.MERGED
     ]
@@ -114,10 +151,7 @@ WORDINGS = (
     MessageRenderer(MergeRefused, _write_refusal),
     MessageRenderer(MergeAccepted, _write_acceptance),
     MessageRenderer(MergeFinished, _write_report),
-    MessageRenderer(
-        MergeCancelled,
-        lambda message, audience: TEXTS[audience.language].cancelled(known=message.had_request),
-    ),
+    MessageRenderer(MergeCancelled, _write_cancellation),
 )
 
 

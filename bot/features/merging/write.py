@@ -31,6 +31,7 @@ from bot.record.action import Action
 from bot.record.detail import Detail, Details
 from bot.record.kind import kind
 from bot.record.payload import Done
+from bot.state.feature_tables.joint_runs import list_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, Stage
 from bot.state.fold.receipts import Receipt
 from bot.state.model import State
@@ -127,8 +128,12 @@ async def _build_call(
 
 def _write_squash_message(pull: IssueId, audience: Audience) -> str:
     """Name the issues that it closes. The description would put an agent's words into the history."""
-    closed = closings(pull, audience.work).items()
-    issues = sorted(issue for issue, by in closed if by is Closer.GITHUB)
+    members = list_members(pull, audience.state)
+    issues = sorted(
+        issue
+        for issue, by in closings(pull, audience.work).items()
+        if by is Closer.GITHUB or (by.closes and issue in members)
+    )
     return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
 
 

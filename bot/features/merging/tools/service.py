@@ -5,13 +5,14 @@ from bot.api.calls import Calls
 from bot.errors import UserMistake
 from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Row, Shown
 from bot.features.merging.facts import MergeCalled
-from bot.features.merging.listing import Listing, fetch_listing, may_merge
+from bot.features.merging.listing import Listing, fetch_listing, find_pulls, may_merge
 from bot.features.merging.rules import list_cancellations
-from bot.features.merging.texts import TEXTS
+from bot.features.merging.texts import PLAN_COMMAND, TEXTS, explain_omission
 from bot.features.merging.write import is_under_way
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.plan_order import is_pull
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, Stage
 from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs, needs_person_to_rerun
@@ -21,42 +22,71 @@ from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, IssueRef, Language
 
 STANDS_BACK = "This installation stands back for another one. Merge there, or run `ecos takeover`."
-CHANGED = "A pull request has changed since it was listed. Look at it, and ask again."
 NO_RIGHT = "To merge, you need write rights in the repository of each pull request."
+NOTHING = "No open pull request here can be merged."
+
+
+class ListOutdated(UserMistake):
+    """The pull requests ``changed`` are no longer as they were shown."""
+
+    def __init__(self, changed: list[str]) -> None:
+        self._names = Markdown(", ".join(changed))
+        super().__init__(self.explain(Language.ENGLISH))
+
+    def explain(self, language: Language) -> str:
+        return str(TEXTS[language].changed_since(names=self._names))
 
 
 async def list_for_terminal(caller: Caller, asked: ListMerge) -> MergeList:
     item, audience = caller.item(asked.item), _make_audience(caller)
-    if asked.only_request:
-        return describe_merge(item, Listing({}, ()), audience)
-    listing = await fetch_listing(item, audience, caller.ports.github.send)
-    return describe_merge(item, listing, audience)
+    listing = Listing({}, ())
+    if not asked.only_request:
+        listing = await fetch_listing(item, audience, caller.ports.github.send)
+    command = f'ecos plan "{ref_of(audience.state, item)}"'
+    return describe_merge(item, listing, audience, Language.ENGLISH, command)
 
 
 async def request_for_terminal(calls: Calls, caller: Caller, asked: RequestMerge) -> bool:
     """Return whether anything was requested or cancelled. Raises UserMistake."""
-    item = caller.item(asked.item)
+    item, audience = caller.item(asked.item), _make_audience(caller)
     if asked.cancel:
-        return await cancel_merge(calls, item)
-    audience = _make_audience(caller)
+        return await cancel_merge(calls, item, audience)
     await request_merge(calls, KEY_HOLDER, item, audience, asked)
     return True
 
 
 def describe_merge(
-    item: IssueId, listing: Listing, audience: Audience, language: Language = Language.ENGLISH
+    item: IssueId,
+    listing: Listing,
+    audience: Audience,
+    language: Language,
+    command: str = PLAN_COMMAND,
 ) -> MergeList:
-    """Describe ``listing``, and the last request for ``item``."""
+    """Describe ``listing``, and the last request for ``item``. ``command`` shows the dependencies to this reader."""
     state, say = audience.state, TEXTS[language]
     request = MERGE_REQUESTS.of(state).get(item)
     requested = [
-        _make_row(pinned, audience, pinned.stage.value, _explain_stage(pinned, audience, language))
+        _make_row(
+            pinned,
+            audience,
+            pinned.stage.value,
+            _explain_stage(pinned, audience, language, command),
+        )
         for pinned in (request.pulls if request else ())
         if audience.readable(pinned.pull)
     ]
     left_out = [
-        _make_row(PinnedPull(row.pull, "", ""), audience, note=say.omission(why=row.why.value))
+        _make_row(
+            PinnedPull(row.pull, "", ""),
+            audience,
+            note=explain_omission(row, audience, language, command),
+        )
         for row in listing.left_out
+    ]
+    warnings = [
+        _make_row(PinnedPull(caveat.item, "", ""), audience, note=say.concern(why=caveat.why.value))
+        for caveat in listing.caveats
+        if audience.readable(caveat.item)
     ]
     return MergeList(
         item=str(ref_of(state, item)),
@@ -66,6 +96,8 @@ def describe_merge(
         left_out=tuple(left_out),
         request=tuple(requested),
         is_running=bool(request and request.waiting) or is_under_way(item, state),
+        warnings=tuple(warnings),
+        is_merged=listing.is_merged,
     )
 
 
@@ -84,24 +116,27 @@ async def request_merge(
     if stands_back(state):
         raise UserMistake(STANDS_BACK)
     listing = await fetch_listing(item, audience, send)
-    pulls = tuple(
-        pinned
+    current = {
+        Shown(str(ref_of(state, pinned.pull)), pinned.head, pinned.base): pinned
         for pinned in listing.pin()
-        if Shown(str(ref_of(state, pinned.pull)), pinned.head, pinned.base) in asked.pulls
-    )
-    if not pulls or len(pulls) != len(asked.pulls):
-        raise UserMistake(CHANGED)
+    }
+    if changed := [shown.item for shown in asked.pulls if shown not in current]:
+        raise ListOutdated(changed)
+    pulls = tuple(pinned for shown, pinned in current.items() if shown in asked.pulls)
+    if not pulls:
+        raise UserMistake(NOTHING)
     if not await may_merge(by, [pinned.pull for pinned in pulls], state, send):
         raise UserMistake(NO_RIGHT)
     request = MergeRequest(by, asked_at, pulls, asked.despite_checks)
     await calls.decide(MergeCalled(item, request))
 
 
-async def cancel_merge(calls: Calls, item: IssueId) -> bool:
+async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
     """Return whether anything of ``item`` was waiting to merge."""
-    if not list_cancellations(item, calls.replica.state):
+    pulls = tuple(sorted(find_pulls(item, audience)))
+    if not list_cancellations(item, pulls, calls.replica.state):
         return False
-    await calls.decide(MergeCalled(item, None))
+    await calls.decide(MergeCalled(item, None, pulls))
     return True
 
 
@@ -114,15 +149,16 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
     repository = audience.state.repositories[pinned.pull.repo].snapshot.name
     ref = IssueRef(repository, pinned.pull.number)
     title = audience.title_words(pinned.pull) or ""
-    url = f"{audience.pages}/{ref.repo}/pull/{ref.number}"
+    section = "pull" if is_pull(pinned.pull, audience) else "issues"
+    url = f"{audience.pages}/{ref.repo}/{section}/{ref.number}"
     return Row(str(ref), title, url, pinned.head, pinned.base, stage, str(note))
 
 
-def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language) -> str:
+def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
     say, state = TEXTS[language], audience.state
     for run in failed_runs(pinned.pull, state) if pinned.stage is Stage.WAITING else ():
         if blame_failure(run) is Blame.DEPENDENCY_MERGED and needs_person_to_rerun(run):
             repository = state.repositories[pinned.pull.repo].snapshot.name
             address = Markdown(f"{audience.pages}/{repository}/{run.page}")
             return str(say.press_rerun(address=address))
-    return str(say.stage(stage=pinned.stage.value))
+    return str(say.stage(stage=pinned.stage.value, command=command))

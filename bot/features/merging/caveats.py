@@ -1,0 +1,59 @@
+"""Finds what a person should know before a merge, although it stops nothing. Pure."""
+
+from collections.abc import Collection
+from enum import StrEnum
+
+from bot.features.merging.dependencies import list_issues
+from bot.frozen import dataclass
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.plan_order import is_pull
+from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.repairs import Flaw, causes, open_requests
+from bot.state.model import State
+from bot.vocabulary import IssueId
+
+
+class Concern(StrEnum):
+    """What is unfinished about a pull request. ``MISSING`` is about an issue of the plan."""
+
+    REPAIR_RUNS = "repair-runs"
+    CHANGES_REQUESTED = "changes-requested"
+    RETEST_DUE = "retest-due"
+    REPAIR_DUE = "repair-due"
+    MISSING = "missing"
+
+
+@dataclass(frozen=True, slots=True)
+class Caveat:
+    item: IssueId
+    why: Concern
+
+
+def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[Caveat]:
+    """List those of ``pulls`` that are still to be changed or tested."""
+    return [Caveat(pull, why) for pull in pulls if (why := _find_concern(pull, state))]
+
+
+def list_missing_issues(
+    parts: Collection[IssueId], pulls: Collection[IssueId], audience: Audience
+) -> list[Caveat]:
+    """List the open issues among ``parts`` that none of ``pulls`` has. The parts of a sub-plan stand for it."""
+    state = audience.state
+    included = {issue for pull in pulls for issue in list_issues(pull, state)}
+    return [
+        Caveat(part, Concern.MISSING)
+        for part in sorted(set(parts) - included)
+        if audience.open(part) and not is_pull(part, audience)
+        if not audience.work.open_work(part)
+    ]
+
+
+def _find_concern(pull: IssueId, state: State) -> Concern | None:
+    if any(claim.repairs and claim.pull == pull for claim in CLAIMS.of(state).values()):
+        return Concern.REPAIR_RUNS
+    requested = {request.flaw for request in open_requests(pull, state)}
+    if requested & {Flaw.CHANGES, Flaw.ASKED}:
+        return Concern.CHANGES_REQUESTED
+    if Flaw.DEPENDENCY_CHANGED in requested:
+        return Concern.RETEST_DUE
+    return Concern.REPAIR_DUE if causes(pull, state) else None

@@ -1,0 +1,153 @@
+"""Before a merge, a person learns what is unfinished. A refusal names its cause."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.main import main
+from bot.cli.plans import merge as cli
+from bot.errors import UserMistake
+from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
+from bot.lab.sandbox import acts
+from bot.vocabulary import Language
+from tests.dashboard.visitor import Visitor
+from tests.features.claims.runs.joint_crew import API, WEB, JointHarness
+from tests.features.merging.desk import FIRST, MERGING, SECOND, THIRD, Desk
+from tests.features.merging.test_joint_runs import request_merge
+from tests.features.merging.test_pages import locate
+from tests.replica.harness import place
+
+
+def list_warnings(harness):
+    return [f"{row.item} {row.note}" for row in harness.ask(ListMerge(harness.plan)).warnings]
+
+
+def test_the_list_warns_of_requested_changes_a_running_repair_and_a_retest():
+    harness = JointHarness()
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    first = harness.join(harness.job())
+    harness.settle()
+    second = harness.join(harness.job())
+    harness.settle()
+    assert list_warnings(harness) == []
+    harness.says("anna", first, "/ecos repair round half to even")
+    lines = list(cli._describe(harness.ask(ListMerge(harness.plan))))
+    assert lines[-1].startswith(f"Warning: gerivdb/{first} has an open request for changes")
+    repair = harness.job()
+    (warning,) = list_warnings(harness)
+    assert f"{first} is being repaired" in warning
+    harness.join(repair)
+    harness.settle()
+    (warning,) = list_warnings(harness)
+    assert f"{second} is to be tested again" in warning
+
+
+@pytest.mark.parametrize(
+    ("language", "words"),
+    [(Language.ENGLISH, "belongs to the plan"), (Language.FRENCH, "fait partie du plan")],
+)
+def test_page_and_reply_name_an_issue_that_no_pull_request_has(language, words):
+    desk = Desk(policy=replace(MERGING, language=language))
+    missing = desk.open("anna", "WAZAA", "One more part", f"Part of {desk.plan}")
+    desk.settle()
+    (warning,) = list_warnings(desk)
+    assert warning.startswith(f"gerivdb/{missing} ")
+    assert f"{missing}</a> {words}" in Visitor(desk, "anna").html(locate("merge", desk))
+    desk.say("anna", desk.plan, "/ecos merge")
+    desk.settle()
+    assert f"/issues/{place(missing).number}) {words}" in desk.read_thread()
+
+
+@pytest.mark.parametrize("squashes", [False, True])
+def test_an_issue_that_the_description_lacks_is_closed_too(squashes):
+    harness = JointHarness(polls=True)
+    issues = [harness.issue, harness.add(API)]
+    harness.settle()
+    pull = harness.join(harness.job())
+    harness.settle()
+    harness.join(harness.job())
+    ref = place(pull)
+    harness.act(acts.EditIssue("anna", ref.repo, ref.number, body=harness.bodies[pull][0]))
+    harness.settle()
+    store = harness.world.store
+    repo = replace(store.repository_named(ref.repo), needs_linear_history=squashes)
+    harness.world.store = replace(store, repositories=store.repositories.set(repo.id, repo))
+    request_merge(harness, harness.plan)
+    harness.settle()
+    store = harness.world.store
+    assert not any(store.issues[harness.id(issue)].open for issue in issues)
+    if squashes:
+        message = store.commits[store.issues[harness.id(pull)].branch.merged].message
+        assert message.splitlines()[2:] == [f"Closes #{place(issue).number}" for issue in issues]
+
+
+@pytest.mark.parametrize("by_comment", [False, True])
+def test_cancelling_a_plan_cancels_the_request_for_one_of_its_pull_requests(by_comment):
+    desk = Desk()
+    desk.start_checks()
+    desk.merge(FIRST)
+    if by_comment:
+        desk.say("anna", desk.plan, "/ecos merge --cancel")
+    else:
+        assert desk.ask(RequestMerge(desk.plan, cancel=True))
+    desk.settle()
+    assert desk.list_stages(FIRST) == ["cancelled"]
+
+
+def test_a_cancellation_gets_one_reply_that_says_what_is_merged():
+    desk = Desk()
+    desk.start_checks(SECOND, THIRD)
+    desk.merge()
+    desk.say("anna", desk.plan, "/ecos merge --cancel")
+    desk.settle()
+    replies = desk.read_thread().partition("/ecos merge --cancel")[2]
+    assert replies.count("Merged:") == 1
+    assert "Cancelled." in desk.read_last_comment()
+    assert "Merged:" in desk.read_last_comment()
+
+
+def test_a_refusal_names_what_is_needed_and_what_has_changed():
+    desk = Desk()
+    (row,) = desk.ask(ListMerge(SECOND)).left_out
+    assert row.note.startswith(f"depends on {FIRST},")
+    assert f'`ecos plan "gerivdb/{SECOND}"`' in row.note
+    shown = desk.list_shown()
+    desk.do(acts.Push, SECOND)
+    with pytest.raises(UserMistake, match=f": gerivdb/{SECOND} has changed"):
+        desk.ask(RequestMerge(desk.plan, shown))
+
+
+def test_it_says_when_everything_is_merged(monkeypatch, capfd):
+    desk = Desk()
+    assert not desk.ask(ListMerge(desk.plan)).is_merged
+    desk.merge()
+    assert desk.ask(ListMerge(FIRST)).is_merged
+    assert "merged already" in Visitor(desk, "anna").html(locate("merge", desk))
+    desk.say("anna", desk.plan, "/ecos merge")
+    desk.settle()
+    assert "merged already" in desk.read_last_comment()
+    monkeypatch.setattr(cli, "as_operator", lambda environment, operation, asked: desk.ask(asked))
+    assert main(("merge", desk.plan), {}) == 0
+    assert "merged already" in capfd.readouterr().out
+
+
+def test_the_offer_shows_a_plain_path(tmp_path, monkeypatch):
+    questions = []
+    monkeypatch.setattr("click.confirm", lambda question, err: questions.append(question))
+    (tmp_path / "data").mkdir()
+    (tmp_path / "ecosystem.yml").write_text("owners: [gerivdb]\n")
+    environment = {"ECOS_ECOSYSTEM": str(tmp_path / "data" / ".." / "ecosystem.yml")}
+    listed = MergeList("WAZAA#1", False, True, (), (), (), False)
+    with pytest.raises(UserMistake, match="Merging is off"):
+        cli._offer_to_turn_on(environment, listed, may_ask=True)
+    assert questions == [f"Set `merge: true` in {tmp_path / 'ecosystem.yml'}?"]
+
+
+def test_the_french_page_names_what_has_changed_and_what_is_needed():
+    desk = Desk(policy=replace(MERGING, language=Language.FRENCH))
+    anna, page = Visitor(desk, "anna"), locate("merge", desk)
+    assert f"dépend de {FIRST}," in anna.html(f"/merge/gerivdb/{SECOND.replace('#', '/')}")
+    shown = anna.json(page)["shown"]
+    desk.do(acts.Push, SECOND)
+    assert f"changement dans gerivdb/{SECOND}" in anna.post(page, shown=shown).text
