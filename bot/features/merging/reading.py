@@ -10,7 +10,7 @@ from typing import TypeVar
 from bot.frozen import dataclass
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangeList, IssueEvent
-from bot.github.objects import Pull, Shape, instant
+from bot.github.objects import Account, Pull, Shape, instant
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
@@ -61,6 +61,10 @@ class _BranchRule(Shape):
     type: str = ""
 
 
+class _Pushers(Shape):
+    users: tuple[Account, ...] = ()
+
+
 @dataclass(frozen=True, slots=True)
 class RemoteRepository:
     """One repository on GitHub."""
@@ -97,8 +101,25 @@ class RemoteRepository:
             return True
         if person.bot or not person.login:
             return False
+        return (await self._fetch_permission(person)).covers(Permission.WRITE)
+
+    async def may_push(self, person: Actor, branch: str) -> bool:
+        """Tell whether no rule keeps ``person`` from pushing to ``branch``. An administrator's token would pass it.
+
+        Only such a token can read the rule. The members of its teams are not looked up.
+        """
+        if person == KEY_HOLDER:
+            return True
+        path = f"{reader.repository_path(self.name)}/branches/{reader.segment(branch)}"
+        call = Call(self.installation, "GET", f"{path}/protection/restrictions")
+        pushers = reader.if_present(await self.send(call), _Pushers, "who may push")
+        if pushers is None or any(user.id == person.id for user in pushers.users):
+            return True
+        return (await self._fetch_permission(person)).covers(Permission.ADMIN)
+
+    async def _fetch_permission(self, person: Actor) -> Permission:
         call = reader.permission_call(self.installation, self.name, person.login)
-        return reader.read_permission(await self.send(call), person.id).covers(Permission.WRITE)
+        return reader.read_permission(await self.send(call), person.id)
 
     async def has_replaced_branch(self, number: int, since: Instant) -> bool:
         """Tell whether a pull request got another base, or a forced push, in the second ``since`` or later."""

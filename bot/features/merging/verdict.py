@@ -63,6 +63,8 @@ async def judge(candidate: Candidate, send: Send) -> Stage | Step:
         return ending
     if not await remote.may_write(candidate.request.by):
         return Stage.NO_RIGHT
+    if not await remote.may_push(candidate.request.by, pinned.base):
+        return Stage.PROTECTED
     if shown.draft:
         # Whoever made it a draft again does not want it merged.
         return Stage.DRAFT if pinned.ready_at else Step.MARK_READY

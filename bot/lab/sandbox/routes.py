@@ -232,6 +232,7 @@ ROUTES = (
     Route("GET", _JOB, actions.show_job, _ACTIONS),
     Route("GET", _JOB + "/logs", actions.redirect_to_log, _ACTIONS),
     Route("GET", _R + "/rules/branches/{branch}", pulls.list_rules),
+    Route("GET", _R + "/branches/{branch}/protection/restrictions", pulls.show_pushers),
     Route("GET", _P + "/files", pulls.list_files, _PULLS),
     Route("GET", _R + "/commits/{sha}/pulls", pulls.list_of_commit, _PULLS),
     Route("GET", _P + "/reviews", comments.list_reviews, _PULLS),

@@ -6,7 +6,7 @@ from bot.github.own.agent_mark import write_agent_mark
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import HOUR, Permission
-from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, THIRD, Desk
+from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, THIRD, Desk, build_store
 from tests.features.merging.test_merging import retarget
 from tests.features.polling.harness import ROUND, PollingHarness
 from tests.features.standing_back.harness import Installation, list_writers, run_together
@@ -119,3 +119,19 @@ def test_an_installation_that_stands_back_makes_no_request():
     with_request = [each for each in (first, second) if MERGE_REQUESTS.of(each.state)]
     assert len(with_request) == 1
     assert with_request == list_writers(first, second)
+
+
+@pytest.mark.parametrize(("pushers", "merged"), [((), []), (("tom",), [THIRD])])
+def test_the_owners_token_merges_for_nobody_who_may_not_push_to_the_branch(pushers, merged):
+    logins = build_store().logins
+    store = build_store(pushers=tuple(logins[login] for login in pushers))
+    desk = Desk(polls=True, store=store)
+    desk.act(acts.SetRole("anna", place(THIRD).repo, "tom", Permission.WRITE))
+    desk.do(acts.EditIssue, desk.issues[-1], body="Needs nothing.")
+    desk.settle()
+
+    desk.say("tom", THIRD, "/ecos merge")
+    desk.settle()
+    desk.settle()
+
+    assert desk.list_merged() == merged

@@ -11,6 +11,7 @@ from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.diff import list_changed_files
 from bot.lab.sandbox.shapes.pull import branch_of, listed_pull, pull_request
+from bot.lab.sandbox.shapes.user import simple_user
 from bot.vocabulary import Permission
 
 
@@ -57,6 +58,9 @@ def merge(call: Call) -> Outcome:
     if conflicts(store, branch):
         raise Refusal(405, "Pull Request has merge conflicts")
     is_admin = isinstance(call.caller, AsUser) and call.covers(Permission.ADMIN)
+    pushers = call.repo.pushers if branch.into == call.repo.default_branch else None
+    if pushers is not None and not is_admin and call.by.id not in pushers:
+        raise Refusal(405, "You're not authorized to push to this branch.")
     options = MergeOptions(
         method,
         call.body.get("commit_title"),
@@ -68,6 +72,19 @@ def merge(call: Call) -> Outcome:
     return changed(
         made, 200, {"sha": sha, "merged": True, "message": "Pull Request successfully merged"}
     )
+
+
+def show_pushers(call: Call) -> Outcome:
+    """Only an administrator sees who may push to a protected branch."""
+    is_admin = isinstance(call.caller, AsUser) and call.covers(Permission.ADMIN)
+    pushers = call.repo.pushers if call.args["branch"] == call.repo.default_branch else None
+    if pushers is None or not is_admin:
+        raise not_found()
+    users = [simple_user(call.store, call.store.users[user]) for user in pushers]
+    branch = f"{call.store.full_name(call.repo)}/branches/{call.repo.default_branch}"
+    url = f"https://api.github.com/repos/{branch}/protection/restrictions"
+    urls = {f"{name}_url": f"{url}/{name}" for name in ("users", "teams", "apps")}
+    return Outcome(200, {"url": url, **urls, "users": users, "teams": [], "apps": []})
 
 
 def list_rules(call: Call) -> Outcome:

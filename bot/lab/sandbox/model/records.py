@@ -56,7 +56,7 @@ class User:
 class Repository:
     """``is_strict``: a pull request must be up to date with the default branch. ``admins_pass``: its rules do not
     bind administrators, as is the default for branch protection. ``needs_linear_history``: that branch takes no
-    merge commit.
+    merge commit. ``pushers``: if set, the only people besides administrators who may push to it.
     """
 
     id: RepoId
@@ -74,6 +74,7 @@ class Repository:
     is_strict: bool = False
     needs_linear_history: bool = False
     admins_pass: bool = False
+    pushers: tuple[UserId, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True)
