@@ -66,7 +66,7 @@ class MergeFinished(Message):
 
 def describe_stage(stage: Stage, language: Language) -> Markdown:
     """Say where a pull request stands, in words that follow its name."""
-    return TEXTS[language].stage(stage=stage.value)
+    return TEXTS[language].stage(stage=stage.value, command=PLAN_COMMAND)
 
 
 def _join_rows(head: str, rows: Iterable[str], audience: Audience) -> str:
@@ -137,7 +137,7 @@ def _write_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
     pulls = [pinned for pinned in ended if audience.readable(pinned.pull)]
     merged = [audience.name(pinned.pull) for pinned in pulls if pinned.stage is Stage.MERGED]
     stopped = [
-        f"{audience.name(pinned.pull)} {say.stage(stage=pinned.stage.value, command=PLAN_COMMAND)}"
+        f"{audience.name(pinned.pull)} {describe_stage(pinned.stage, audience.language)}"
         for pinned in pulls
         if pinned.stage is not Stage.MERGED
     ]
