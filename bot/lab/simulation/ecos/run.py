@@ -201,9 +201,10 @@ class EcosSimulation(Simulation):
         """Deliveries that ecos handles, and that no replica is known to have accepted."""
         journal = self._sandbox.journal
         events = [one for one in journal if isinstance(one, Happened)]
-        fates = {one.guid: one.status for one in journal if isinstance(one, Delivered)}
+        copies = (entry for entry in journal if isinstance(entry, Delivered))
+        accepted = {copy.guid for copy in copies if copy.status in _DONE}  # by any one copy
         meant = [one.guid for one in events if handles(one.event, one.action)]
-        return [guid for guid in meant if fates.get(guid) not in _DONE]
+        return [guid for guid in meant if guid not in accepted]
 
     def _counts(self) -> dict[str, int]:
         requests = self._sandbox.journal
