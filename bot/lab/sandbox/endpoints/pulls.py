@@ -59,7 +59,7 @@ def merge(call: Call) -> Outcome:
         raise Refusal(405, "Pull Request has merge conflicts")
     is_admin = isinstance(call.caller, AsUser) and call.covers(Permission.ADMIN)
     pushers = call.repo.pushers if branch.into == call.repo.default_branch else None
-    if pushers is not None and not is_admin and call.by.id not in pushers:
+    if pushers is not None and not is_admin and call.by.user not in pushers:
         raise Refusal(405, "You're not authorized to push to this branch.")
     options = MergeOptions(
         method,
