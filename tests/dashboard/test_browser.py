@@ -51,6 +51,7 @@ def test_on_the_demo(chromium: str, steps: str) -> None:
         )
         paths = [page.path for page in all_pages() if not page.path.startswith("/runs/")]
         paths = [path for path in paths if not path.endswith("/approve")]  # A form leads there.
+        paths.remove("/plan-files")  # The demo has no such files, so nothing links to their list.
         assert browse("browser.mjs", steps, chromium, dashboard, "gerivdb", issue, *paths) == 0
 
 

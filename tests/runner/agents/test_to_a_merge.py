@@ -110,7 +110,8 @@ async def test_hostile_texts_stay_text(tmp_path: Path) -> None:
             assert re.fullmatch(r"ecos/[0-9]+(-[a-z0-9]+)*", pull.branch.ref.name)
         folders = {Path(one) for one in (tmp_path / "folders").read_text("utf-8").splitlines()}
         inside = [one.relative_to(tmp_path / "runner").as_posix() for one in folders]
-        assert len([one for one in inside if re.fullmatch(r"[\w/]+", one)]) == len(texts)
+        plain = [path for path in inside if re.fullmatch(r"work/\d+/w\d+/ecos-work", path)]
+        assert len(plain) == len(texts)
     assert [*tmp_path.rglob("trap*")] == []  # noqa: ASYNC240
 
 
