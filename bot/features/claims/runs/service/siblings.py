@@ -10,6 +10,7 @@ from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_need
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, RepoId
+from bot.work.graph import reached
 
 
 async def list_siblings(caller: Caller, asked: types.ListSiblings) -> types.Siblings:
@@ -60,14 +61,7 @@ def _follow(
     first: Iterable[IssueId], list_next: Callable[[IssueId], Iterable[IssueId]]
 ) -> list[IssueId]:
     """List ``first`` and all that can be reached from there."""
-    reached = set[IssueId]()
-    waiting = list(first)
-    while waiting:
-        item = waiting.pop()
-        if item not in reached:
-            reached.add(item)
-            waiting += list_next(item)
-    return sorted(reached)
+    return sorted({item for start in first for item in (start, *reached(start, list_next))})
 
 
 async def _find_repository(caller: Caller, name: str) -> RepoId | None:
