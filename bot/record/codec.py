@@ -83,20 +83,20 @@ CURRENT_DECISION = b"%s%d," % (_VERSION, upcasters.current(_DECIDED))
 _NO_DETAILS = Details()
 
 
-def _spelled(value: Any) -> tuple[Tagged, ...]:
+def _encode_collection(value: Any) -> tuple[Tagged, ...]:
     """The encoding hook of msgspec, for types that it does not know."""
     assert isinstance(value, Details | Actions), f"no noun holds a {type(value).__name__}"
     return _tag_all(value) if value else ()
 
 
-def _unspelled(shape: type, value: Any) -> Details | Actions:
+def _decode_collection(shape: type, value: Any) -> Details | Actions:
     if shape is Actions:
         return Actions(*_untag_all(_decode_tagged(_encoder.encode(value))))
     assert shape is Details, f"no noun holds a {shape.__name__}"
     return Details(*_untag_all(_decode_tagged(_encoder.encode(value)))) if value else _NO_DETAILS
 
 
-_encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_spelled)
+_encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_encode_collection)
 _decode_reply = msgspec.json.Decoder(WrittenReply).decode
 _decode_answered = msgspec.json.Decoder(WrittenAnswer).decode
 _decode_tagged = msgspec.json.Decoder(tuple[Tagged, ...]).decode
@@ -174,7 +174,7 @@ def dump(document: Any) -> bytes:
 def load(shape: type[Shape], data: bytes | msgspec.Raw) -> Shape:
     """The document of ``shape`` that :func:`dump` or :func:`part` wrote. Raises BrokenInvariant for any other bytes."""
     try:
-        return msgspec.json.decode(data, type=shape, dec_hook=_unspelled)
+        return msgspec.json.decode(data, type=shape, dec_hook=_decode_collection)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         raise BrokenInvariant(f"these bytes are no {shape.__name__}: {error}") from error
 
@@ -204,7 +204,7 @@ def _reader(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
 
 
 def decoder(shape: Any) -> Callable[[bytes | msgspec.Raw], Any]:
-    return msgspec.json.Decoder(shape, dec_hook=_unspelled).decode
+    return msgspec.json.Decoder(shape, dec_hook=_decode_collection).decode
 
 
 def _at_once(

@@ -105,24 +105,24 @@ class Backlog:
         if wanted.unblocked:
             ready = sorted((*ready, *map(ranker.ranked, wanted.unblocked)), key=Ranked.order)
         resumed = [rank for rank in ready if rank.item in answered] if answered else []
-        for one in chain(map(ranker.ranked, repairs), resumed, ready):
+        for rank in chain(map(ranker.ranked, repairs), resumed, ready):
             # Others who ask for the caller's own repair are refused, so it does not wait for them.
-            asked = one.item in self._asked and not (
-                one.item in repairs and one.item in caller.claims()
+            asked = rank.item in self._asked and not (
+                rank.item in repairs and rank.item in caller.claims()
             )
-            if asked or one.item in skipped or not wanted.has(one.item, state):
+            if asked or rank.item in skipped or not wanted.has(rank.item, state):
                 continue
-            if skip(one.item) or barrier(one.item) or self.stale.is_stale(one.item, board.work):
+            if skip(rank.item) or barrier(rank.item) or self.stale.is_stale(rank.item, board.work):
                 continue
-            if one.item in others:
-                best = min(best, (1, one), key=itemgetter(0))
+            if rank.item in others:
+                best = min(best, (1, rank), key=itemgetter(0))
                 continue
-            if one.item in repairs or one.item in answered:
-                return one
-            offer = offers.get(one.item)
+            if rank.item in repairs or rank.item in answered:
+                return rank
+            offer = offers.get(rank.item)
             if (offer is None and not own) or (offer is not None and offer.worker == name):
-                return one
-            best = min(best, (offer is not None, one), key=itemgetter(0))
+                return rank
+            best = min(best, (offer is not None, rank), key=itemgetter(0))
         return best[1]
 
     def _board(self, caller: Caller) -> Board:

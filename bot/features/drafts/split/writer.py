@@ -225,7 +225,7 @@ class _Writer:
         unticked = {
             *doubts,
             *held,
-            *(one.key for one in written if unwanted.get(one.key) == one.title),
+            *(issue.key for issue in written if unwanted.get(issue.key) == issue.title),
         }
         yield "\n".join(comment.row(one, ticked=one.key not in unticked) for one in written)
         labels = {one.key: f"{one.key} {one.repository}: {one.title}" for one in written}

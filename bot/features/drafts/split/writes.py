@@ -220,7 +220,7 @@ def _is_worked_on(item: IssueId, split: Split, audience: Audience) -> bool:
     held = any(item in table.of(state) for table in (LAPSES, *HOLDS))
     relying = {*near.parts, *near.closed_by, *near.served_by, *near.needed_by, *near.duplicates}
     held_up = (link.source for link in split.list_new_links() if link.target == item)
-    others = relying - {*held_up, *(one.item for one in split.parts)}
+    others = relying - {*held_up, *(part.item for part in split.parts)}
     return held or taken(item, state) is not None or bool(others)
 
 

@@ -109,7 +109,7 @@ class Choice:
                 failing[item] = last[-1].began
             return item in failing
 
-        wanted = replace(self._wanted, unblocked=tuple(self._unblocked))
+        wanted = replace(self._wanted, unblocked=tuple(self._startable_issues))
         best = self._backlog.best(self._caller, self.plan, wanted, skip, self._barriers)
         return best.item if best else min(failing, key=failing.__getitem__, default=None)
 
@@ -122,12 +122,12 @@ class Choice:
         return self.budget.obstacle_at(repo, None if has_pull else self.closed)
 
     @cached_property
-    def _unblocked(self) -> list[IssueId]:
+    def _startable_issues(self) -> list[IssueId]:
         """The wanted issues that are blocked for everybody else, but may begin in their joint run."""
-        if not self.joint.unblocked:
+        if not self.joint.startable_issues:
             return []
         wanted = self._backlog.sorted(self._caller, self.plan, self._wanted).others
-        return [issue for issue in self.joint.unblocked if issue in wanted]
+        return [issue for issue in self.joint.startable_issues if issue in wanted]
 
     def _must_tests_wait(self, item: IssueId, plan: IssueId) -> bool:
         """Whether the repair of ``item`` is only for new tests, and more commits are about to come."""
@@ -143,7 +143,7 @@ class Choice:
         earlier_repairs = (issue for issue in self._repairs if issue.repo != item.repo)
         return any(
             not self._barrier_at(issue) and not self.why_not(issue)
-            for issue in (*(rank.item for rank in ready), *self._unblocked, *earlier_repairs)
+            for issue in (*(rank.item for rank in ready), *self._startable_issues, *earlier_repairs)
             if issue.repo in repos and self.joint.find_plan(issue) == plan
         )
 
@@ -198,7 +198,7 @@ class Choice:
         if obstacle := self.budget.obstacle(self._runner):
             return obstacle.value, _explained(obstacle, self.budget, self._retry({None}))
         found = backlog.sorted(caller, self.plan, self._wanted)
-        items = (*self._repairs, *(rank.item for rank in found.ready), *self._unblocked)
+        items = (*self._repairs, *(rank.item for rank in found.ready), *self._startable_issues)
         reasons = Counter(ADVICE.get(self._reason(item)) for item in items)
         if any(self.why_not(item) is Obstacle.PAUSED for item in items):
             return Obstacle.PAUSED.value, _explained(Obstacle.PAUSED, self.budget, "")
@@ -206,7 +206,7 @@ class Choice:
         stopped = sum(need_of(item, self._state) is Need.STOPPED for item in held)
         reasons += Counter({ADVICE["stopped"]: stopped})
         counts = found.counts() | {"on_hold": len(held) - stopped}
-        counts["blocked"] -= len(self._unblocked)
+        counts["blocked"] -= len(self._startable_issues)
         names = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
         names["retry"] = self._retry({item.repo for item in items})
         parts = [f"{count} {text.format_map(names)}" for text, count in reasons.items() if text]

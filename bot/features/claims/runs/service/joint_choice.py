@@ -36,7 +36,7 @@ class JointChoice:
         return self._plans.get(issue)
 
     @cached_property
-    def unblocked(self) -> list[IssueId]:
+    def startable_issues(self) -> list[IssueId]:
         """The blocked issues that may begin, since their blockers have joined their run."""
         work = self._work
         return [

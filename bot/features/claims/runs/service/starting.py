@@ -339,7 +339,7 @@ class Starter:
             return None
         digest = digest_known_text(caller, booking.item)
         job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
-        return _completed(caller, caller.state, job, booking)
+        return _add_attempt_to_job(caller, caller.state, job, booking)
 
     async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
         """Each start is decided on a copy of the state, so that the next one sees its use of the limits."""
@@ -367,7 +367,7 @@ class Starter:
                 for fact in facts:
                     fold(state, fact, Index(state.applied + 1 + len(jobs)), now)
                 booking = account_of(caller.holder.agent, state).running[-1]
-                job = _completed(caller, state, offered, booking)
+                job = _add_attempt_to_job(caller, state, offered, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
 
@@ -395,7 +395,9 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
     )
 
 
-def _completed(caller: Caller, state: State, job: types.Job, booking: Booking) -> types.Job | None:
+def _add_attempt_to_job(
+    caller: Caller, state: State, job: types.Job, booking: Booking
+) -> types.Job | None:
     if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
         return None
     attempt = run.attempts[-1]
