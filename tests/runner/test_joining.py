@@ -139,7 +139,6 @@ async def test_conflict_goes_back_to_the_agent_and_uses_no_attempt(machine):
     assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
 
 
-@pytest.mark.long
 async def test_kill_between_push_and_description_leaves_one_commit_and_one_section(
     machine, monkeypatch
 ):
@@ -206,7 +205,6 @@ async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(mach
     assert list_subjects(lab, second)[2:] == ["Resolve the conflicts: Add a table"]
 
 
-@pytest.mark.long
 async def test_two_machines_test_each_result_on_the_newest_tip(machine, tmp_path):
     first, second = await plan_two_issues(machine)
     folder, parts = Folder(tmp_path / "other"), machine.parts
@@ -261,7 +259,6 @@ async def test_changed_dependency_brings_an_agent_only_if_the_tests_fail(machine
     assert list_subjects(lab, page) == ["Show it", *repairs]
 
 
-@pytest.mark.long
 async def test_stop_ends_the_wait_for_another_result(machine):
     await plan_two_issues(machine)
     attempt = await machine.claim_issue(OWN_FILE)

@@ -88,7 +88,6 @@ def test_an_app_without_the_right_links_the_run():
     assert flaws(harness.id(second), harness.state) == []
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("end", "stage"), [("success", "merged"), ("failure", "checks-failed")])
 def test_a_request_waits_for_that_run(end, stage):
     harness, _, second = deliver_two(polls=True)

@@ -414,7 +414,6 @@ def test_a_stranger_cannot_make_a_refused_command_count():
     assert (CHORE, "depends-on", "FLUENCE#20") in laptop.links()
 
 
-@long
 def test_an_unlink_that_failed_does_not_overrule_a_later_order():
     laptop = Laptop("token")
     laptop.tell("/ecos unlink WAZAA#31", "FLUENCE#20")
