@@ -1,4 +1,4 @@
-"""The house rules that no linter knows. Each list of exceptions gives reasons; one that is no longer needed fails."""
+"""Rules that prevent faults and that no linter knows. Each list of exceptions gives reasons; one that is no longer needed fails."""
 
 import ast
 import gzip
@@ -20,17 +20,6 @@ from bot.system.garbage_collector import resting_collector
 
 ROOT = Path(__file__).parents[1]
 CODE = sorted((ROOT / "bot").rglob("*.py"))
-
-LINES_A_FILE = 500
-LINES_A_FUNCTION = 60
-PARAMETERS = 5
-FILES_A_FOLDER = 25
-
-LONG_FILES: dict[str, str] = {}
-LONG_FUNCTIONS: dict[str, str] = {
-    "bot/consensus/raft/step.py::step": "the protocol as one table, an arm for each role and message",
-}
-MANY_PARAMETERS: dict[str, str] = {}
 
 # The import linter does not see these. For each module: the modules of ecos that it imports by name, and why.
 IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
@@ -61,8 +50,6 @@ POSIX_ONLY = {
     "bot/cluster/group/local.py": {".symlink_to"},
     "bot/lab/demo/pbft_replica.py": {".connect_read_pipe"},
 }
-
-NAMES_THAT_SAY_NOTHING = {"utils", "util", "common", "helpers", "helper", "core", "misc", "shared"}
 
 NEVER_WRITTEN = {
     "an address of a package registry": r"py(?:pi|thonhosted)\.org|npm(?:js)\.(?:org|com)",
@@ -143,23 +130,6 @@ def parsed() -> dict[Path, ast.Module]:
         return {file: ast.parse(file.read_text("utf-8")) for file in CODE}
 
 
-@cache
-def functions() -> tuple[tuple[str, ast.FunctionDef | ast.AsyncFunctionDef], ...]:
-    return tuple(_functions())
-
-
-def _functions() -> Iterator[tuple[str, ast.FunctionDef | ast.AsyncFunctionDef]]:
-    for file, tree in parsed().items():
-        for node in ast.walk(tree):
-            if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
-                yield f"{path_of(file)}::{node.name}", node
-
-
-def parameters(function: ast.FunctionDef | ast.AsyncFunctionDef) -> int:
-    names = [a.arg for a in (*function.args.posonlyargs, *function.args.args)]
-    return len(names) - (names[:1] in (["self"], ["cls"])) + len(function.args.kwonlyargs)
-
-
 def written_files() -> Iterator[tuple[Path, str]]:
     for folder, folders, names in os.walk(ROOT):
         folders[:] = [
@@ -170,38 +140,6 @@ def written_files() -> Iterator[tuple[Path, str]]:
                 yield file, file.read_text("utf-8")
             except UnicodeDecodeError:
                 continue
-
-
-def test_a_file_is_read_in_one_sitting() -> None:
-    long = {path_of(f) for f in CODE if f.read_text("utf-8").count("\n") > LINES_A_FILE}
-
-    assert long == LONG_FILES.keys()
-
-
-def test_a_function_fits_a_screen() -> None:
-    long = {
-        name
-        for name, f in functions()
-        if f.end_lineno and f.end_lineno - f.lineno >= LINES_A_FUNCTION
-    }
-
-    assert long == LONG_FUNCTIONS.keys()
-
-
-def test_a_function_takes_few_parameters() -> None:
-    many = {name for name, f in functions() if parameters(f) > PARAMETERS}
-
-    assert many == MANY_PARAMETERS.keys()
-
-
-def test_a_folder_has_few_files() -> None:
-    crowded = {
-        path_of(Path(folder)): len(names)
-        for folder, _, names in os.walk(ROOT / "bot")
-        if len(names) > FILES_A_FOLDER and Path(folder).name != "__pycache__"
-    }
-
-    assert crowded == {}
 
 
 def test_each_import_by_name_is_listed() -> None:
@@ -228,12 +166,6 @@ def test_imports_by_name_go_downwards_and_close_no_cycle() -> None:
             assert upper == lower or depth[upper] < depth[lower], f"{importer} imports {target}"
             assert graph.find_shortest_chain(importer=target, imported=importer) is None
             graph.add_import(importer=importer, imported=target)
-
-
-def test_no_module_is_a_drawer_for_everything() -> None:
-    drawers = [path_of(f) for f in CODE if {f.stem, f.parent.name} & NAMES_THAT_SAY_NOTHING]
-
-    assert drawers == []
 
 
 def test_nothing_depends_on_the_hash_seed() -> None:
@@ -305,13 +237,6 @@ def test_a_clone_works_on_windows() -> None:
     assert [name for name in names if re.search(r'[<>:"|?*]', name)] == []
     assert len({name.lower() for name in names}) == len(names)
     assert (ROOT / "app.yml").read_bytes() == (ROOT / "bot/cli/new_app/app.yml").read_bytes()
-
-
-def test_the_glossary_is_in_order() -> None:
-    glossary = (ROOT / "docs/dev/glossary.md").read_text("utf-8")
-    words = re.findall(r"^\| ([^|]+) \|", glossary, re.MULTILINE)[1:]
-
-    assert words == sorted(words, key=str.lower)
 
 
 def test_nothing_names_a_machine_or_a_registry() -> None:
