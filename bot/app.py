@@ -196,9 +196,13 @@ class Bot:
     def __init__(
         self, settings: Settings, opened: Opened, timeouts: Timeouts, adapters: Adapters
     ) -> None:
-        ledger, machine, self.clock = opened.ledger, adapters.now, opened.clock
+        ledger = opened.ledger
+        machine = adapters.now
+        self.clock = opened.clock
         adapters = replace(adapters, now=self.clock or machine)
-        self.settings, self.ledger, self._hook = settings, ledger, timeouts.hook
+        self.settings = settings
+        self.ledger = ledger
+        self._hook = timeouts.hook
         self.supervisor = Supervisor()
         self.group, self.agreement = _agreement(settings, ledger, timeouts, adapters)
         self.member = self.group.member if isinstance(self.group, GroupService) else None
@@ -226,7 +230,8 @@ class Bot:
             self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)
             self.performers[CREWS] = performer(self.crews, settings.crews.model)
         # GitHub makes no narrower token of a user's, so no worker can read pages then
-        github, folded = adapters.github(self._attributed(self._user or pages)), self._folded
+        github = adapters.github(self._attributed(self._user or pages))
+        folded = self._folded
         self.sessions = self._sessions(adapters)
         self._ports = Ports(
             adapters.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
@@ -253,7 +258,8 @@ class Bot:
 
     def _client(self, now: Callable[[], Instant]) -> GitHub:
         """An App reads the journal too, if a token wrote from this folder before."""
-        path, as_user = own_writes_in(self.settings.data_dir), self.settings.user is not None
+        path = own_writes_in(self.settings.data_dir)
+        as_user = self.settings.user is not None
         self._own_writes = Database(path, SCHEMA, ADVICE)
         journal = (
             Journal(self._own_writes.run, os.urandom(32)) if as_user or path.exists() else None
@@ -294,7 +300,8 @@ class Bot:
     def _connect_clock(self) -> None:
         if (clock := self.clock) is not None:
             self.github.dated = clock.hear
-            clock.ask, clock.corrected = self.github.ask_date, self.shell.clock_corrected
+            clock.ask = self.github.ask_date
+            clock.corrected = self.shell.clock_corrected
             clock.ticked = self.shell.roused
 
     def _measure(self) -> None:
@@ -313,7 +320,8 @@ class Bot:
         return self.replica.state
 
     def _sessions(self, adapters: Adapters) -> Sessions:
-        store, origin = Store(sessions_in(self.settings.data_dir)), os.urandom(8).hex()
+        store = Store(sessions_in(self.settings.data_dir))
+        origin = os.urandom(8).hex()
         sessions = Sessions(store, lambda: self.state, self.ledger.text, adapters.now, origin)
         if (member := self.member) is not None:
             sessions.join(member.peers, lambda: member.roster.seats)
@@ -370,7 +378,8 @@ class Bot:
     def web(self, token: str) -> tuple[Router, Callable[[], None]]:
         """All routes, and a function that ends the requests that wait for news."""
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
-        hook, group = self._hook(self.settings.app_id, secrets), self.group
+        hook = self._hook(self.settings.app_id, secrets)
+        group = self.group
         endpoint = self.replica.endpoint(hook, self.meters.webhook, self.pbft or self.member)
         if self.pbft is not None:
             endpoint = self.pbft.connect(self.replica, self.agreement, self._ports.github, endpoint)
@@ -397,7 +406,8 @@ class Bot:
 
     def polling(self) -> Mapping[str, Any]:
         """As JSON. ``token``: where the user's comes from. ``writer``: the login, once GitHub has said it."""
-        polling, user = {**self.replica.polling()}, self.settings.user
+        polling = {**self.replica.polling()}
+        user = self.settings.user
         app = polling.pop("app")
         writer = self._user.login if self._user else app and f"{app}[bot]"
         return {"token": user and user.source, "writer": writer, **polling}

@@ -34,7 +34,9 @@ def _status(_: Parts) -> Handler[types.Status, types.StatusReport]:
     return status
 
 
-READS, IDEMPOTENT, CHANGES = Effect.READS, Effect.IDEMPOTENT, Effect.CHANGES
+READS = Effect.READS
+IDEMPOTENT = Effect.IDEMPOTENT
+CHANGES = Effect.CHANGES
 
 STATUS = Tool("work.status", types.Status, types.StatusReport, _status, READS, title="Show status")
 

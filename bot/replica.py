@@ -141,7 +141,8 @@ class Replica:
 
     def _waiting(self) -> Iterator[Waiting]:
         """Without what waits by intention: for a suspended installation, or for a list that GitHub does not show."""
-        state, now = self.state, self._context.now
+        state = self.state
+        now = self._context.now
         planned = [work for work, one in self._context.delays.at(now).items() if one.planned]
         groups = [
             one
@@ -155,7 +156,8 @@ class Replica:
 
     def report(self) -> Mapping[str, Any]:
         """What only this process knows of work that waits, as JSON."""
-        context, now = self._context, self._context.now
+        context = self._context
+        now = self._context.now
         staleness = self.freshness.find_staleness(self.state.repositories)
         held = {
             f"{'write' if writes else 'read'} {home}": until
@@ -175,8 +177,10 @@ class Replica:
 
     def polling(self) -> Mapping[str, Any]:
         """How far polling is, as JSON. ``app``: the App's name, once GitHub has said it."""
-        contact, known = self.contact, self.state.repositories
-        polled, app = contact.polled(), self._around.app or self.state.app
+        contact = self.contact
+        known = self.state.repositories
+        polled = contact.polled()
+        app = self._around.app or self.state.app
         served = {repo for repo, home in known.items() if home.installation}
         failing = () if contact.offline else sorted(served & contact.failing.keys())
         return {
@@ -211,7 +215,8 @@ class Replica:
 
     async def upgrade(self) -> None:
         """List all issues again, once, if the log began before an import read all about them."""
-        history, key = self._ports.history, f"upgrade:{COMPLETE_SINCE}"
+        history = self._ports.history
+        key = f"upgrade:{COMPLETE_SINCE}"
         if began_before(COMPLETE_SINCE, history) and not history.by_key(key):
             again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode(again, key)])

@@ -79,7 +79,9 @@ async def running(
         stack.push_async_callback(bus.close)
         bot = Bot(settings, Opened(ledger, bus, clock), timeouts or Timeouts(), adapters)
         stack.callback(bot.close_files)
-        group, supervisor, tasks = bot.group, bot.supervisor, list[Task]()
+        group = bot.group
+        supervisor = bot.supervisor
+        tasks = list[Task]()
         if group is not None:
             mesh = group.mesh.run(stack.enter_context(group.listening))
             tasks.append(_started(stack, bot, "mesh", mesh))
@@ -133,7 +135,8 @@ async def _dashboard(
     from bot.dashboard import page, service  # noqa: PLC0415 only a bot that has one loads it
 
     own = replace(own, key=key_for(own, token))
-    settings, messaging = replace(bot.settings, dashboard=own), bot.messaging
+    settings = replace(bot.settings, dashboard=own)
+    messaging = bot.messaging
     parts = page.Parts(
         bot.calls,
         messaging.feed,
@@ -161,7 +164,8 @@ def _follow(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
             await attempt("snapshots", snapshots, snapshots.save)
 
     following = bot.supervisor.start("log", bot.shell.run(bot.state.applied))
-    snapshots, killed = Snapshots(bot.ledger, lambda: bot.state, bot.snapshot), asyncio.Event()
+    snapshots = Snapshots(bot.ledger, lambda: bot.state, bot.snapshot)
+    killed = asyncio.Event()
     bot.supervisor.keep("snapshots", snapshots)
     stack.push_async_callback(end)
     return killed

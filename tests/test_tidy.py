@@ -1,4 +1,4 @@
-"""Rules that prevent faults and that no linter knows. Each list of exceptions gives reasons; one that is no longer needed fails."""
+"""Rules that prevent faults and that no linter knows. Each exception has a reason, and fails once it is idle."""
 
 import ast
 import gzip

@@ -106,7 +106,8 @@ class Caller(Passages):
         row: ItemRow = {"item": str(self.name(item)), "title": None}
         if (snapshot := self.state.items.get(item)) is None:
             return row
-        title, is_issue = title or (await self.passages(item))[0], snapshot.kind is ItemKind.ISSUE
+        title = title or (await self.passages(item))[0]
+        is_issue = snapshot.kind is ItemKind.ISSUE
         row |= {"title": title.text(), "origin": title.origin}
         if title.approved_by:
             row["approved_by"] = title.approved_by
@@ -118,7 +119,8 @@ class Caller(Passages):
 
     def status(self, item: IssueId, work: Work | None = None) -> ItemRow:
         """Who has ``item``, without the token."""
-        held, claim = taken(item, self.state), CLAIMS.of(self.state).get(item)
+        held = taken(item, self.state)
+        claim = CLAIMS.of(self.state).get(item)
         row: ItemRow = {
             "item": str(self.name(item)),
             "status": held.stage.value if held else None,

@@ -109,7 +109,8 @@ class Connections(ServerState):
         now = monotonic()
         for one in self._of_http():
             if not one.waits or one.request is not one.cycle:
-                one.since, one.request = now, one.cycle
+                one.since = now
+                one.request = one.cycle
             elif now - one.since <= self.limits.timeout:
                 continue
             elif one.transport.is_closing():

@@ -77,7 +77,8 @@ class Follower:
             if "data" in fields and "event" not in fields:
                 self.handle(CLOUD_EVENTS.read(fields["data"]))
             self._failing = self._failing and "retry" in fields
-            self._cursor, fields = fields.get("id", self._cursor), {}
+            self._cursor = fields.get("id", self._cursor)
+            fields = {}
         raise Outage("the connection to ecos ended")
 
     async def _receive(self, bus: Bus, group: str) -> None:

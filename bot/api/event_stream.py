@@ -105,7 +105,8 @@ class Stream:
         if unknown := {*query}.difference(_PARAMETERS):
             known = ", ".join(_PARAMETERS)
             raise UserMistake(f"{quoted(min(unknown))} is no parameter: choose from {known}")
-        follow, inbox = query.get("follow", "true"), query.get("inbox", "false")
+        follow = query.get("follow", "true")
+        inbox = query.get("inbox", "false")
         if not {follow, inbox} <= {"true", "false"}:
             raise UserMistake("follow and inbox are true or false")
         holder = holder_of(grant) if inbox == "true" else None
@@ -134,9 +135,11 @@ class Stream:
     async def _chunks(self, asked: _Asked) -> AsyncIterator[bytes]:
         """Hidden events wake it too; they change neither what is sent nor the time of a heartbeat."""
         yield f"retry: 1000\nevent: start\nid: {asked.cursor}\ndata: connected\n\n".encode()
-        news, beat = self._feed.news, monotonic() + HEARTBEAT
+        news = self._feed.news
+        beat = monotonic() + HEARTBEAT
         while not self._closed:
-            seen, events = news.rung, await asked.reader.read()
+            seen = news.rung
+            events = await asked.reader.read()
             self._caller(asked.request)  # the token may have been revoked
             if self._group.fault is not None:
                 raise Outage(self._group.fault)

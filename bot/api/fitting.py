@@ -40,7 +40,8 @@ def _leave_out(result: JsonObject, name: str, count: int) -> None:
 
 
 def _cut(entry: JsonObject, name: str, over: int) -> None:
-    entry[name], entry["cut"] = entry[name][: -min(over, len(entry[name]) // 4 + 1)], True
+    entry[name] = entry[name][: -min(over, len(entry[name]) // 4 + 1)]
+    entry["cut"] = True
 
 
 def _size(value: Any) -> int:

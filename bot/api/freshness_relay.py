@@ -17,16 +17,19 @@ class FreshnessRelay:
     """Make it before the group is joined."""
 
     def __init__(self, replica: Callable[[], Replica], group: Group) -> None:
-        self._replica, self._group = replica, group
+        self._replica = replica
+        self._group = group
         self._ask = group.at_leader("freshness", Nothing, LeaderReport, self._report)
 
     async def run(self) -> None:
         clock = asyncio.get_running_loop().time
-        report, asked_at = LeaderReport(), clock()
+        report = LeaderReport()
+        asked_at = clock()
         while True:
             is_settled = report.term == self._replica().state.term and not report.reasons
             if self._group.follows and not (is_settled and clock() < asked_at + PAUSE):
-                report, asked_at = await self._fetch_report(), clock()
+                report = await self._fetch_report()
+                asked_at = clock()
                 self._replica().freshness.hear_leader(report)
             await asyncio.sleep(LOOK)
 

@@ -43,7 +43,9 @@ MOST_LINKS = 100
 
 async def status(caller: Caller, asked: types.Status) -> types.StatusReport:
     item = caller.item(asked.item)
-    titled, state, work = await caller.titled(item), caller.state, caller.work()
+    titled = await caller.titled(item)
+    state = caller.state
+    work = caller.work()
     counts = progress(item, work)
     links = sorted(
         link
@@ -72,7 +74,8 @@ class MessagingHandlers:
     messaging: Messaging
 
     async def add_token(self, _: Caller, row: TokenRow) -> str:
-        messaging, access = self.messaging, self.messaging.access
+        messaging = self.messaging
+        access = self.messaging.access
         if row.stream and isinstance(messaging.bus, SqliteBus):
             raise UserMistake("--stream needs Redis: set ECOS_REDIS_URL and restart ecos")
         user = await access.user(row.user) if row.user else None
@@ -87,7 +90,8 @@ class MessagingHandlers:
         return [self._row(grant) for grant in self.messaging.tokens.grants()]
 
     def _row(self, grant: Grant) -> TokenRow:
-        user, repository = grant.user.login if grant.user else None, None
+        user = grant.user.login if grant.user else None
+        repository = None
         if grant.repository is not None:
             home = self.messaging.feed.state().repositories.get(grant.repository)
             repository = str(home.snapshot.name) if home else "(removed)"
@@ -120,7 +124,8 @@ class MessagingHandlers:
     async def take(self, worker: Caller, asked: types.TakeJob) -> Claimed:
         _check_queue(worker.grant, asked.queue)
         check_name(asked.host)
-        taker, wait = Taker(f"{worker.grant.name}@{asked.host}"), min(WAIT, asked.wait)
+        taker = Taker(f"{worker.grant.name}@{asked.host}")
+        wait = min(WAIT, asked.wait)
         return await self.messaging.board.pass_on(Take(asked.queue, taker, wait, asked.version))
 
     async def report(self, worker: Caller, sent: Reported) -> GoOn:
@@ -173,7 +178,8 @@ class OperatorActs:
         return {**self.figures()}
 
     async def unpark(self, _: Caller, asked: types.Unpark) -> ActResult:
-        cause, waiting = asked.unpark, self.replica.state.waiting.get(asked.unpark)
+        cause = asked.unpark
+        waiting = self.replica.state.waiting.get(asked.unpark)
         if waiting is None or waiting.parked is None:
             raise UserMistake(f"{cause} is not parked; `ecos parked` lists those that are")
         unparked = Unparked(cause, ParkedChoice(asked.verdict), asked.operator)

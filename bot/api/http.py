@@ -86,7 +86,8 @@ async def while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -
         while (await receive())["type"] != "http.disconnect":
             pass
 
-    working, watching = asyncio.create_task(work), asyncio.create_task(disconnected())
+    working = asyncio.create_task(work)
+    watching = asyncio.create_task(disconnected())
     try:
         await asyncio.wait({working, watching}, return_when=asyncio.FIRST_COMPLETED)
         if not working.done():

@@ -13,7 +13,8 @@ def check_statement(caller: Caller, link: Link, by: Provenance) -> None:
     """Raises UserMistake if a person overruled ``link``, or the agent has made too many."""
     if not caller.grant.agent:
         return
-    state, now = caller.state, caller.ports.now()
+    state = caller.state
+    now = caller.ports.now()
     if (stated := state.links.get(link)) and (stated.taken_back or stated.declined):
         words = f"{caller.name(link.source)} {link.relation} {caller.name(link.target)}"
         raise UserMistake(f"a person removed the link {words}: ask them to link it again")

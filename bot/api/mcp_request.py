@@ -14,7 +14,8 @@ WITH_HANDSHAKE = ("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05")
 REVISIONS = ("2026-07-28", *WITH_HANDSHAKE)
 REVISION = "io.modelcontextprotocol/protocolVersion"
 CAPABILITIES = "io.modelcontextprotocol/clientCapabilities"
-HEADER_MISMATCH, UNSUPPORTED_REVISION = -32020, -32022
+HEADER_MISMATCH = -32020
+UNSUPPORTED_REVISION = -32022
 
 
 class ProtocolError(Exception):

@@ -38,7 +38,9 @@ class McpEndpoint:
     settings: McpSettings
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        request, upload, headers = Request(scope), Upload(receive), {}
+        request = Request(scope)
+        upload = Upload(receive)
+        headers = {}
         try:
             await self._check(request)
             asked = read_request(await read_body(scope, upload, SMALL, self.settings.deadline))
@@ -79,7 +81,8 @@ class McpEndpoint:
         return await (self._server_of_runs if grant.only else self._server).answer(asked, peer)
 
     async def _check(self, request: Request) -> None:
-        host, origin = request.headers.get("host", ""), request.headers.get("origin")
+        host = request.headers.get("host", "")
+        origin = request.headers.get("origin")
         if host_in(host) not in self.settings.hosts:
             raise Refused(421, f"the host {quoted(host)} is not allowed: add it to {MCP_HOSTS}")
         own = {origin_in(f"{scheme}://{host}") for scheme in ("http", "https")}

@@ -170,7 +170,8 @@ class McpServer:
             task.cancel()
 
     async def _called(self, params: JsonObject, call: Call, running: _Running) -> JsonObject:
-        name, arguments = str(params.get("name")), params.get("arguments")
+        name = str(params.get("name"))
+        arguments = params.get("arguments")
         if (tool := self._tools.get(name)) is None:
             message = f"there is no tool {quoted(name)}: use {', '.join(self._tools)}"
             raise ProtocolError(WRONG_PARAMS, message)

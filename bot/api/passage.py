@@ -112,7 +112,8 @@ class Passages(ABC):
     async def passages(self, item: IssueId) -> tuple[Passage, Passage]:
         """The title and the body of a known item."""
         # Both are from one state, so that an edit during the wait for GitHub is not taken for approved.
-        snapshot, approval = self.state.items[item], approval_of(item, self.state)
+        snapshot = self.state.items[item]
+        approval = approval_of(item, self.state)
         body = await self.comment(
             item, self.words(snapshot.body) or "", snapshot.author, DESCRIPTION
         )

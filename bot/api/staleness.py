@@ -47,11 +47,14 @@ class StaleWork:
         staleness = self.check_repositories(caller, caller.sees)
         if staleness is None or (plan is None and repos is None):
             return staleness
-        work, wanted = caller.work(), set(caller.sees if repos is None else repos)
+        work = caller.work()
+        wanted = set(caller.sees if repos is None else repos)
         if plan is None:
-            sources, items = set(wanted), [snapshot.id for snapshot in work.all_open]
+            sources = set(wanted)
+            items = [snapshot.id for snapshot in work.all_open]
         else:
-            sources, items = {plan.repo}, [plan, *plans.scope(plan, work)]
+            sources = {plan.repo}
+            items = [plan, *plans.scope(plan, work)]
         for item in items:
             if item.repo in wanted:
                 sources.update(list_sources(item, work))

@@ -5,7 +5,9 @@ from typing import NamedTuple
 
 from bot.system.terminal import program_name
 
-TOOL, COMMENT, ABOUT = "agents.work", "plans.comment_commands", "about"
+TOOL = "agents.work"
+COMMENT = "plans.comment_commands"
+ABOUT = "about"
 """The modules of the tools of agents, of what is also a command in comments, and of help."""
 COMPLETING = "_ECOS_COMPLETE"
 """The variable with which a shell asks for completions."""

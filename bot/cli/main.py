@@ -22,7 +22,11 @@ if TYPE_CHECKING:
 
     from bot.cli.terminal import Terminal
 
-FINE, FAILED, MISUSED, BROKEN, INTERRUPTED = 0, 1, 2, 70, 130
+FINE = 0
+FAILED = 1
+MISUSED = 2
+BROKEN = 70
+INTERRUPTED = 130
 WIDTH = 100
 _WITHOUT_LOGS = (TOOL, ABOUT)
 """These modules log nothing, and the logging library takes longer to import than they run."""
@@ -68,7 +72,8 @@ class Commands(click.Group):
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        names, summaries = max(map(len, ENTRIES)), max(len(one.summary) for one in GROUPS[EVERYDAY])
+        names = max(map(len, ENTRIES))
+        summaries = max(len(one.summary) for one in GROUPS[EVERYDAY])
         for heading, entries in GROUPS.items():
             formatter.write(f"\n{_styled(f'{heading}:', bold=True)}\n")
             for one in entries:

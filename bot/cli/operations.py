@@ -120,7 +120,8 @@ def subcommand(
             else:
                 show_text(asked, result)
 
-        name, params = operation.name.rpartition(".")[2], [*parameters(operation.params)]
+        name = operation.name.rpartition(".")[2]
+        params = [*parameters(operation.params)]
         command = group.command(name, params=params, help=show_text.__doc__)(pass_settings(run))
         return json_option(f"One JSON {kind}.")(command)
 

@@ -55,7 +55,8 @@ def parse(source: str | Document, grammar: Grammar) -> tuple[Placed, ...]:
     rows = list(_rows(document, grammar))
     placed = [_place(document.source, row, grammar) for row in rows[:COMMAND_LIMIT]]
     if len(rows) > COMMAND_LIMIT:
-        start, end = rows[COMMAND_LIMIT][0], rows[-1][1]
+        start = rows[COMMAND_LIMIT][0]
+        end = rows[-1][1]
         rest = _mistake(MistakeKind.TOO_MANY_COMMANDS, start, end)
         placed.append(Placed(rest, start, end, f"{rest.kind}"))
     unread = islice(_unread_rows(document, grammar), COMMAND_LIMIT)
@@ -85,7 +86,8 @@ def _rows(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
 
 def _unread_rows(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
     """(start, end) of the lines that address the bot below where reading stopped, except those in fenced code."""
-    source, fence = document.source, ""
+    source = document.source
+    fence = ""
     for row in _ROW.finditer(source) if document.read_to < len(source) else ():
         mark = _FENCE.match(row[0])
         if fence:
@@ -163,7 +165,8 @@ def _opening(
     """
     related = relation_at(words, grammar)
     if named := name_at(words, spellings()):
-        row, rest = row_named(named[0]), words[named[1] :]
+        row = row_named(named[0])
+        rest = words[named[1] :]
         if row is None or row.slots or row.read or not (related and rest):
             return row, rest
     if related is None or (related[1] == 1 and folded(words[0].text.rstrip(":")) in _ORDERS):

@@ -45,7 +45,8 @@ _DEAREST_DIGITS = 9
 
 def read_crew_settings(given: Mapping[str, str], environment: Mapping[str, str]) -> CrewSettings:
     """The settings in the variables ``given`` (defaults filled in). Raises Misconfigured."""
-    faults, deadline = Faults(), "ECOS_CREW_DEADLINE"
+    faults = Faults()
+    deadline = "ECOS_CREW_DEADLINE"
 
     def number(name: str, least: int, most: int) -> int:
         return faults.of(whole_number, name, given[name], least, most)

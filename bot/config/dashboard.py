@@ -14,7 +14,8 @@ from bot.errors import Misconfigured
 PORT, HOST, URL, OPEN, OPERATORS = (
     f"ECOS_DASHBOARD_{name}" for name in ("PORT", "HOST", "URL", "OPEN", "OPERATORS")
 )
-CLIENT_ID, CLIENT_SECRET = "ECOS_CLIENT_ID", "ECOS_CLIENT_SECRET"
+CLIENT_ID = "ECOS_CLIENT_ID"
+CLIENT_SECRET = "ECOS_CLIENT_SECRET"  # noqa: S105 the name of a variable
 CALLBACK = "/sign-in/callback"
 LOOPBACK = ("localhost", "127.0.0.1", "::1")
 USUAL_PORT = 8040

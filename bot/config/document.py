@@ -38,7 +38,8 @@ def fault(error: yaml.YAMLError, text: str) -> tuple[int, str]:
         return line, f"the character U+{number:04X} may not be in YAML: remove it"
     if not isinstance(error, yaml.MarkedYAMLError) or error.problem_mark is None:
         return 1, str(error)
-    mark, context = error.problem_mark, error.context_mark
+    mark = error.problem_mark
+    context = error.context_mark
     rows = _BREAK.split(text)
     for nth in (mark.line, mark.line + 1):  # a value that begins with one ends in the next line
         if nth and _NO_BREAK.search(rows[nth - 1]):
@@ -140,7 +141,8 @@ class _Loader(yaml.SafeLoader):
 
     def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
         event, before = self.peek_event(), self._repeated  # type: ignore[no-untyped-call]
-        anchor, line = event.anchor, event.start_mark.line + 1
+        anchor = event.anchor
+        line = event.start_mark.line + 1
         node = super().compose_node(parent, index)
         if isinstance(event, yaml.AliasEvent):
             self._repeat(anchor, line)

@@ -160,7 +160,8 @@ class FileKeys:
 
     def hold_labels(self) -> tuple[str, ...] | None:
         """An empty list is no hold label at all."""
-        written, found = self.table["hold_labels"], []
+        written = self.table["hold_labels"]
+        found = []
         with self.caught():
             for one in written.rows('[wontfix, "on hold"]'):
                 with self.caught():
@@ -172,7 +173,8 @@ class FileKeys:
     def levels(self) -> Levels:
         """One level for all repositories, or a mapping of repositories and ``default``."""
         written = self.table["checks"]
-        default, named = None, []
+        default = None
+        named = []
         with self.caught():
             if written.value is None:
                 return Levels()
@@ -212,7 +214,8 @@ class FileKeys:
 
     def _own(self, repo: RepoName, entry: Entry) -> RepoName:
         """``repo``, if the file may decide about it. Raises Mistake."""
-        home, named = self._home.folded(), repo.folded()
+        home = self._home.folded()
+        named = repo.folded()
         if self._kind is FileKind.SERVER or not home.owner:
             return repo
         if named.owner != home.owner:
@@ -259,7 +262,8 @@ def _check_new(one: RelationWords, entry: Entry) -> None:
 
 
 def _relation_words(words: str, meaning: Entry) -> RelationWords:
-    row, known = {"relation": meaning}, ("relation", "inverse")
+    row = {"relation": meaning}
+    known = ("relation", "inverse")
     if isinstance(meaning.value, dict):
         rows = meaning.named("{relation: depends-on, inverse: true}")
         row = {known_key(key, value, known): value for key, value in rows}

@@ -109,7 +109,8 @@ def refuse_emptied(folder: Path) -> None:
         raise Misconfigured(
             f"{folder} has a group: start it with `ecos orchestrate`; docs/machines.md says how to leave it"
         )
-    ledger, identity = ledger_in(folder), folder / _ID
+    ledger = ledger_in(folder)
+    identity = folder / _ID
     if all(path.exists() for path in (ledger, identity)) and not ledger.stat().st_size:
         raise Misconfigured(
             f"{ledger}: an empty file, and ecos has run here: restore it from a backup; "

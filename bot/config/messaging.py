@@ -15,7 +15,8 @@ LONGEST_REQUEST = 600
 """Seconds."""
 TOOL_DEADLINE = Duration(30_000)
 """The least for a call over MCP, which may wait for GitHub."""
-MCP_HOSTS, MCP_ORIGINS = "ECOS_MCP_HOSTS", "ECOS_MCP_ORIGINS"
+MCP_HOSTS = "ECOS_MCP_HOSTS"
+MCP_ORIGINS = "ECOS_MCP_ORIGINS"
 LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
 NAME = re.compile(r"[A-Za-z0-9][\w.-]{0,39}", re.ASCII)
 """Of a token, a worker's host or an agent's instance."""
@@ -35,7 +36,9 @@ class Remote:
 
 def read_remote(text: Mapping[str, str]) -> Remote:
     """From the variables, with their defaults. Raises Misconfigured."""
-    url, token, name = text["ECOS_URL"], text["ECOS_TOKEN"], "ECOS_REQUEST_DEADLINE"
+    url = text["ECOS_URL"]
+    token = text["ECOS_TOKEN"]
+    name = "ECOS_REQUEST_DEADLINE"
     if "@" in url:
         raise Misconfigured("ECOS_URL has a user name or a password: use ECOS_TOKEN instead")
     secret, _, instance = token.partition(".")

@@ -95,7 +95,8 @@ def read_member_file(path: Path) -> GroupFile | PbftFile:
     me = next((nth for nth, one in enumerate(members) if (one.name, one.public_key) == own), None)
     if me is None:
         raise rows["signing_key"].mistake("is not that of this member: use its own file")
-    certificate, listen = path.parent / rows["certificate"].text(), address_in(rows["listen"])
+    certificate = path.parent / rows["certificate"].text()
+    listen = address_in(rows["listen"])
     group = rows["group"].text()
     return PbftFile(group, NodeId(me), certificate, key, listen, founded, founded_hash, members)
 

@@ -37,7 +37,8 @@ def read_policy(path: Path) -> Policy:
 def policy_in(document: Entry) -> Policy:
     """The policy in a YAML file, or in a part of one. Raises Mistakes."""
     keys = FileKeys(document, FileKind.SERVER)
-    owners, agents = keys.names("owners"), agents_in(keys)
+    owners = keys.names("owners")
+    agents = agents_in(keys)
     policy = Policy(
         owners=owners,
         aliases=keys.aliases(),

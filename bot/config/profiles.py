@@ -17,7 +17,8 @@ _SUCH_AS = "[python, docs] or {python: 5, docs: 2}"
 
 def profile_in(name: str, row: Mapping[str, Entry]) -> Profile:
     """Raises Mistake."""
-    skills, capacity = Profile(name).skills, Profile(name).capacity
+    skills = Profile(name).skills
+    capacity = Profile(name).capacity
     for key, entry in row.items():
         try:
             if key == "capacity":

@@ -7,7 +7,8 @@ from bot.config.values import http_address, yes_or_no
 from bot.errors import Misconfigured
 from bot.frozen import dataclass
 
-ARXIV_API, CROSSREF_API = "https://export.arxiv.org/api/query", "https://api.crossref.org"
+ARXIV_API = "https://export.arxiv.org/api/query"
+CROSSREF_API = "https://api.crossref.org"
 STAND_INS = "/_stand-ins"
 """Where the sandbox has its stand-ins."""
 
@@ -33,7 +34,8 @@ def stand_ins_at(sandbox: str) -> ResearchSettings:
 
 def read_research(text: Mapping[str, str]) -> ResearchSettings:
     """Raises Misconfigured."""
-    mailto, private = text["ECOS_CROSSREF_MAILTO"], text["ECOS_RESEARCH_PRIVATE"]
+    mailto = text["ECOS_CROSSREF_MAILTO"]
+    private = text["ECOS_RESEARCH_PRIVATE"]
     if mailto and not re.fullmatch(r"[\w.+'-]+@[\w.-]+", mailto, re.ASCII):
         raise Misconfigured(
             "ECOS_CROSSREF_MAILTO is no e-mail address: give one such as ops@example.org"

@@ -74,7 +74,9 @@ def _rows(folder: Path) -> list[str]:
     """Each setting or other line of the file, if any. Raises Misconfigured if it cannot be read, or others can."""
     path = settings_in(folder)
     try:
-        text, own, exposed = read_text(path), is_own(path), is_exposed(path)
+        text = read_text(path)
+        own = is_own(path)
+        exposed = is_exposed(path)
         foreign = not was_made_private(path)
     except (FileNotFoundError, NotADirectoryError):
         return []

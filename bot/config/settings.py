@@ -116,8 +116,10 @@ def read_settings(
     Misconfigured too. Without ``complete``, only what is needed without GitHub is read, and the App may be missing.
     """
     text = texts_of(environment)
-    number, ecosystem = text["ECOS_APP_ID"], text["ECOS_ECOSYSTEM"]
-    faults, keyless = Faults(), pbft is not None and not pbft.executes
+    number = text["ECOS_APP_ID"]
+    ecosystem = text["ECOS_ECOSYSTEM"]
+    faults = Faults()
+    keyless = pbft is not None and not pbft.executes
 
     poll = faults.of(yes_or_no, "ECOS_POLL", text["ECOS_POLL"])
     as_user = poll and not (number or text[KEY] or text[KEY_PATH])

@@ -121,7 +121,8 @@ def read_answers(prompt: str) -> dict[str, str]:
 
 
 def _known(pairs: frozenset[Pair], brief: Brief) -> None:
-    theory, work = {fact.id for fact in brief.theory}, {fact.id for fact in brief.work}
+    theory = {fact.id for fact in brief.theory}
+    work = {fact.id for fact in brief.work}
     for pair in sorted(pairs):
         if pair.theory not in theory:
             raise MalformedJson(

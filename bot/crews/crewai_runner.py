@@ -79,7 +79,8 @@ class _Step:
 
     def answer(self, brief: Brief) -> str:
         """If the server finds a part too long after all, it is divided again."""
-        answers, waiting = list[str](), self._parts(brief)
+        answers = list[str]()
+        waiting = self._parts(brief)
         while waiting:
             left = self.client.budget.left.calls
             if len(waiting) > max(1, left):

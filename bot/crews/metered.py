@@ -45,7 +45,8 @@ class Metered(BaseLLM):  # type: ignore[misc]
         return self
 
     def using(self, client: ModelClient, answer: type | None) -> "Metered":
-        self._client, self._answer = client, answer
+        self._client = client
+        self._answer = answer
         return self
 
     def call(
@@ -92,7 +93,8 @@ def _schema(answer: type) -> dict[str, Any]:
 
 def _ask(model: Model, clock: Callable[[], int], request: Request) -> Answered:
     configure_libraries(route(model).address)
-    provider, question = _provider(model, request), request.question
+    provider = _provider(model, request)
+    question = request.question
     with ExitStack() as stack:
         if request.streaming is not Streaming.OFF:
             client = stack.enter_context(StreamingClient(request, clock))
@@ -118,7 +120,8 @@ def _ask(model: Model, clock: Callable[[], int], request: Request) -> Answered:
 
 
 def _provider(model: Model, request: Request) -> Any:
-    way, schema = route(model), request.question.schema
+    way = route(model)
+    schema = request.question.schema
     renamed = request.strict_parameters and way.provider == "openai"
     options: dict[str, Any] = {
         "max_completion_tokens" if renamed else "max_tokens": request.answer_tokens

@@ -128,7 +128,8 @@ class ModelClient:
         self._replay = Tape(Path(self.model.replay)) if self.model.replay else None
 
     def step(self) -> Spent:
-        spent, self.spent = self.spent, Spent()
+        spent = self.spent
+        self.spent = Spent()
         return spent
 
     def fits(self, text: str, beside: int = 0) -> bool:
@@ -159,7 +160,8 @@ class ModelClient:
         raise Unanswered("the model gave no answer")
 
     def _tried(self, question: Question, ask: Ask) -> Answered | Exception:
-        attempt, tokens = 1, _tokens(question.prompt)
+        attempt = 1
+        tokens = _tokens(question.prompt)
         while self._fits(tokens):
             request = self._request(question, tokens)
             outcome = self._once(request, ask)
@@ -179,7 +181,8 @@ class ModelClient:
             attempt += 1
             if attempt == self.model.attempts and errors.status_of(outcome) == 500:
                 # A gateway may hide why its model failed.
-                self._takes_schema, self.streaming = False, Streaming.OFF
+                self._takes_schema = False
+                self.streaming = Streaming.OFF
         return TooLong(
             f"a prompt of about {tokens} tokens leaves no room for an answer in a context of {self.context}: "
             "give the model a larger context, and set ECOS_LLM_CONTEXT to it"
@@ -208,7 +211,8 @@ class ModelClient:
         """Note what the server refused. True if another request for the same question may do."""
         refusal = error.refusal if isinstance(error, _Refused) else errors.refusal_in(error)
         if refusal is Refusal.LENGTH:
-            asked, named = tokens + request.answer_tokens, errors.context_in(error)
+            asked = tokens + request.answer_tokens
+            named = errors.context_in(error)
             self.context = named if named and named < asked else asked // 2
         elif _refuses_stream(request, error):
             asks_usage = request.streaming is Streaming.WITH_USAGE

@@ -24,7 +24,8 @@ def divided(
             ids = {fact for pair in pairs for fact in pair}
             theory = tuple(fact for fact in brief.theory if fact.id in ids)
             brief = replace(brief, theory=theory, work=tuple(w for w in brief.work if w.id in ids))
-    lines, work = len(brief.theory), len(brief.work)
+    lines = len(brief.theory)
+    work = len(brief.work)
     if max(lines, work) <= 1 or fits(brief):
         return [brief]
     if lines > 1 and (work <= 1 or lines > 2 * work):  # work takes about twice the room of a line
@@ -43,7 +44,8 @@ def narrowed(part: Part, answer: str, brief: Brief) -> str:
     """What ``answer`` says about the facts of ``brief``."""
     if part is Part.MATCHING:
         return _matching(_inside(matched(answer), brief), brief)
-    lines, work = {fact.id for fact in brief.theory}, {fact.id for fact in brief.work}
+    lines = {fact.id for fact in brief.theory}
+    work = {fact.id for fact in brief.work}
     verdicts = (
         replace(
             one,
@@ -64,7 +66,8 @@ def joined(part: Part, answers: Sequence[str], brief: Brief) -> str:
 
 
 def _inside(pairs: Iterable[Pair], brief: Brief) -> frozenset[Pair]:
-    lines, work = {fact.id for fact in brief.theory}, {fact.id for fact in brief.work}
+    lines = {fact.id for fact in brief.theory}
+    work = {fact.id for fact in brief.work}
     return frozenset(pair for pair in pairs if pair.theory in lines and pair.work in work)
 
 

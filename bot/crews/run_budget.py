@@ -56,7 +56,8 @@ class RunBudget:
         return Spent(1, prompt_tokens + answer_tokens, 0, micros)
 
     def _left(self, asked: Spent) -> Sequence[tuple[str, int, int]]:
-        left, spent = self._allowance, self.spent
+        left = self._allowance
+        spent = self.spent
         return (
             ("calls", left.calls - spent.calls, asked.calls),
             ("tokens", left.tokens - spent.tokens, asked.tokens),

@@ -43,14 +43,17 @@ class CrewPool:
         model = self._settings.model
         if model.name == EXTRACTIVE:
             return finished((), job.brief, None, None)
-        done, trouble, fault = list(known(job.done, job.brief)), None, None
+        done = list(known(job.done, job.brief))
+        trouble = None
+        fault = None
         try:
             if unfinished(done, job.brief):
                 async with self._slots:
                     with self._needed():
                         await self._work(job, done, stepped)
         except Failed as failed:
-            trouble, fault = str(failed), failed.fault
+            trouble = str(failed)
+            fault = failed.fault
         return replace(finished(done, job.brief, trouble, fault), model=model.name)
 
     async def close(self) -> None:
@@ -77,7 +80,8 @@ class CrewPool:
                 self._leaves = loop.call_later(self._settings.idle / 1000, self._send_home)
 
     def _send_home(self) -> None:
-        pipe, self._pipe = self._pipe, None
+        pipe = self._pipe
+        self._pipe = None
         if pipe is not None:
             self._leaving = asyncio.create_task(pipe.close())
 

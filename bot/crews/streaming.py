@@ -57,8 +57,10 @@ class StreamingClient(httpx.Client):
 
     def _read_answer(self, response: httpx.Response) -> bytes:
         """Return the body that the server would have sent without a stream."""
-        answer, plain_lines = _Answer(), list[bytes]()
-        heard_at, is_stream = self._clock(), False
+        answer = _Answer()
+        plain_lines = list[bytes]()
+        heard_at = self._clock()
+        is_stream = False
         for line in _split_lines(response):
             size_before = answer.size
             is_stream = is_stream or line.startswith((_DATA, *_OTHER_FIELDS))
@@ -110,7 +112,8 @@ class _Answer:
             return
         event = json.loads(data or b"{}", strict=False)
         if event.get("error"):
-            self.error, self.is_closed = event["error"], True
+            self.error = event["error"]
+            self.is_closed = True
         self.usage = event.get("usage") or self.usage
         for choice in event.get("choices") or ():
             self.finish_reason = choice.get("finish_reason") or self.finish_reason
@@ -133,7 +136,8 @@ class _Answer:
         """A new id begins a new call, since some servers give all calls the same index, or none."""
         call = self._calls_by_index.get(piece.get("index"))
         function = piece.get("function") or {}
-        call_id, name = piece.get("id") or "", function.get("name") or ""
+        call_id = piece.get("id") or ""
+        name = function.get("name") or ""
         if call is None or (name and call["function"]["name"] and call_id not in ("", call["id"])):
             call = {"id": "", "type": "function", "function": {"name": "", "arguments": ""}}
             self.calls.append(call)

@@ -51,7 +51,8 @@ class Supervisor:
     """Windows cannot wait for several pipes, so a thread reads each. The main thread does all else."""
 
     def __init__(self, orders: BinaryIO, news: BinaryIO) -> None:
-        self._orders, self._news = orders, news
+        self._orders = orders
+        self._news = news
         self._workers: dict[Run, Worker] = {}
         self._inbox = SimpleQueue[tuple[Worker | None, bytes]]()
         """Lines of a run, or of the bot if the worker is ``None``. An empty one is the last."""
@@ -117,7 +118,8 @@ class Supervisor:
 
     def _start(self, run: Run, model: bytes, order: bytes) -> None:
         context: Any = multiprocessing.get_context(own_process.START_METHOD)
-        home, (ours, theirs) = Path.cwd() / f"run-{run}", context.Pipe()
+        home = Path.cwd() / f"run-{run}"
+        (ours, theirs) = context.Pipe()
         with theirs:
             process = context.Process(
                 target=child.live, args=(order, model, home, theirs, os.getpid())
@@ -142,7 +144,8 @@ class Supervisor:
 
 def main() -> int:
     """Standard input and output belong to the bot, so CrewAI gets the null device in their place."""
-    orders, news = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+    orders = os.fdopen(os.dup(0), "rb")
+    news = os.fdopen(os.dup(1), "wb")
     nowhere = os.open(os.devnull, os.O_RDWR)
     for standard in (0, 1, 2):
         os.dup2(nowhere, standard)

@@ -149,7 +149,8 @@ async def _stop(viewer: Viewer, request: Request) -> None:
 async def _release(viewer: Viewer, request: Request) -> None:
     """Only ends the wait that the page showed. It never takes the issue from whoever has claimed it."""
     assert viewer.user is not None
-    item, shown = await _item(viewer, request), TextId(request.form.get("version", ""))
+    item = await _item(viewer, request)
+    shown = TextId(request.form.get("version", ""))
     if shown != wait_version(item, request.parts.state):
         raise UserMistake(_CHANGED)
     await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("release",), shown))
@@ -157,7 +158,8 @@ async def _release(viewer: Viewer, request: Request) -> None:
 
 async def _answer(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
-    item, version = await _item(viewer, request), request.form.get("version")
+    item = await _item(viewer, request)
+    version = request.form.get("version")
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
     if not 0 < len(words) <= LONGEST_ANSWER:
         raise UserMistake(message("An answer needs 1 to 4,000 characters. Go back and change it."))
@@ -172,7 +174,8 @@ async def _judge(verb: str, viewer: Viewer, request: Request) -> str:
     """The draft's page is gone afterwards, so it leads to the first page."""
     assert viewer.user is not None
     item = await _item(viewer, request, JUDGING)
-    name, shown = DraftId(request.form.get("draft", "")), TextId(request.form.get("version", ""))
+    name = DraftId(request.form.get("draft", ""))
+    shown = TextId(request.form.get("version", ""))
     draft = OPEN.of(viewer.audience.state).get(name)
     if draft is None or (draft.item, draft.body) != (item, shown):
         raise UserMistake(_CHANGED)
@@ -227,13 +230,15 @@ async def _run(viewer: Viewer, request: Request) -> str | None:
     assert viewer.user is not None
     if not viewer.operates:
         raise Forbidden(message("Only the operator may start agents."))
-    item, parts = await _item(viewer, request), request.parts
+    item = await _item(viewer, request)
+    parts = request.parts
     if is_plan(item, viewer.audience.work):
         if choice := request.form.get("together"):
             await _choose_together(item, viewer, parts, together=choice == "yes")
         return await _run_plan(item, viewer, parts)
     wanted = RunRequest(viewer.user, despite_base=is_base_failing(item.repo, parts.state))
-    approved, page = request.form.get("approved", ""), f"/issues/{target(viewer, item)}"
+    approved = request.form.get("approved", "")
+    page = f"/issues/{target(viewer, item)}"
     if await _request_run(item, wanted, parts, approved):
         return page
     if approved:

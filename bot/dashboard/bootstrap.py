@@ -22,7 +22,8 @@ WINDOW = 26
 """Weeks that trials draw from."""
 HORIZON = 104
 """Weeks that a trial runs at most, and weeks of history that measure the drift."""
-LEAST_ITEMS, LEAST_WEEKS = 5, 4
+LEAST_ITEMS = 5
+LEAST_WEEKS = 4
 """Counting in weeks needs that many finished items in the window, in that many different weeks."""
 LEAST_DAYS = 3
 """Counting in days needs finished items on that many different days of the last ``LEAST_WEEKS`` weeks."""

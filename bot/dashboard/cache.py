@@ -25,7 +25,8 @@ LARGE = 2_000
 """With at least this many items, pages may lag behind the state."""
 OLDEST = 60_000
 """Milliseconds after which a result is not used, even if the log has not grown: pages depend on the time."""
-REST, LEAST_REST = 3, 1_500
+REST = 3
+LEAST_REST = 1_500
 """A result is not renewed before ``REST`` times the CPU time that it took, nor before ``LEAST_REST`` milliseconds."""
 RENEWAL = 2_500
 """Milliseconds allowed for a renewal. After a change, a result is used for this long plus its ``rest``."""
@@ -60,9 +61,11 @@ class Cache:
     """``renewals`` counts the results that were replaced in the background: open pages must look again."""
 
     def __init__(self, parts: Parts) -> None:
-        self._parts, self._titles = parts, parts.kept(Titles)
+        self._parts = parts
+        self._titles = parts.kept(Titles)
         self._slots: defaultdict[str, dict[Hashable, _Slot]] = defaultdict(dict)
-        self._jobs, self._turn = Jobs[_Result](at_once=2), asyncio.Lock()
+        self._jobs = Jobs[_Result](at_once=2)
+        self._turn = asyncio.Lock()
         self._oldest = Index(0)
         self._habits: tuple[Instant, Habits] | None = None
         self.renewals = 0
@@ -72,7 +75,8 @@ class Cache:
 
         A result evicts only others of its ``kind``.
         """
-        state, slots = viewer.audience.state, self._slots[kind]
+        state = viewer.audience.state
+        slots = self._slots[kind]
         key = name, frozenset(state.repositories), frozenset(state.with_out_of_reach().repositories)
         slots[key] = slot = slots.pop(key, None) or _Slot()
         if len(slots) > KEPT:
@@ -123,7 +127,8 @@ class Cache:
             return texts[text]
 
         audience = replace(viewer.audience, words=words, titled=set())
-        state, at = audience.state, audience.now or self._parts.now()
+        state = audience.state
+        at = audience.now or self._parts.now()
         reader = replace(viewer, audience=audience, habits=await self._shared_habits())
         data, took = await in_thread(_timed, compute, reader)
         read = {text for text, content in texts.items() if content is not None}
@@ -135,7 +140,8 @@ class Cache:
 
     async def _shared_habits(self) -> Habits | None:
         """They sum up a year, and take longer than the rest of a plan's page. So they may be as old as a result."""
-        state, now = self._parts.state, self._parts.now()
+        state = self._parts.state
+        now = self._parts.now()
         if len(state.items) < LARGE:
             return None
         if self._habits is None or not 0 <= now - self._habits[0] < OLDEST:
@@ -145,7 +151,8 @@ class Cache:
     async def _renew(self, slot: _Slot, old: _Result) -> None:
         await asyncio.sleep((old.rest - max(0, self._parts.now() - old.at)) / 1000)
         async with self._turn:  # leaves a thread for those who wait for their page
-            due, slot.due = slot.due, None
+            due = slot.due
+            slot.due = None
             if due is None:
                 return
             try:

@@ -19,7 +19,8 @@ from bot.work.order import may_have
 from bot.work.reasons import Status
 from bot.work.status import Work
 
-LONGEST, MOST_WORDS = 300, 20
+LONGEST = 300
+MOST_WORDS = 20
 STATUSES = tuple(one.value for one in reversed(Status))
 _NUMBER = re.compile(r"(?:([\w./-]*)#)?([0-9]{1,11})")
 _ADDRESS = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11})(?:[/?#].*)?")
@@ -105,7 +106,8 @@ class Filters:
         state = work.state
         items: Iterable[ItemSnapshot] = state.items.values()
         if self.label:
-            label, marks = label_digest(self.label), MARKS.of(state).items()
+            label = label_digest(self.label)
+            marks = MARKS.of(state).items()
             ids = (one for one, its in marks if label in its.marks.labels + its.marks.skills)
             items = filter(None, map(state.items.get, ids))
         elif self.worker:
@@ -119,8 +121,10 @@ class Filters:
         """The test for an item. An item that the audience does not know fails, unless there is no filter."""
         if not self:
             return lambda _: True
-        state, label = audience.state, label_digest(self.label)
-        repos, terms = self.repositories(state), self.terms(state)
+        state = audience.state
+        label = label_digest(self.label)
+        repos = self.repositories(state)
+        terms = self.terms(state)
         worker = _login(self.worker)
 
         def has_terms(item: IssueId) -> bool:
@@ -158,7 +162,8 @@ def items_named(word: str, state: State) -> frozenset[IssueId]:
 
 def _workers(item: IssueId, state: State) -> set[str]:
     """Whoever has taken it, its assignees, and the author of a pull request."""
-    known, held = state.items[item], taken(item, state)
+    known = state.items[item]
+    held = taken(item, state)
     names = [*marked(item, state).marks.assignees]
     names += [held.by] if held and held.by else []
     names += [known.author.login] if known.kind is ItemKind.PULL_REQUEST else []

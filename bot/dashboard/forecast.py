@@ -159,8 +159,10 @@ def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Count]:
 def counts_at(ends: Iterable[Instant], master: IssueId, audience: Audience) -> list[Count]:
     """The progress at the end of each of these days. Checklists have no dates, and count as they are today."""
     found = progress(master, audience.work)
-    pieces, tasks = (one.items for one in found.pieces if one.items), found.tasks
-    history, ticked = _history(pieces, audience), sum(bool(task.ticked) for task in tasks)
+    pieces = (one.items for one in found.pieces if one.items)
+    tasks = found.tasks
+    history = _history(pieces, audience)
+    ticked = sum(bool(task.ticked) for task in tasks)
     counts = ((end, *history.at(end // DAY)) for end in ends)
     return [Count(end, done + ticked, total + len(tasks)) for end, done, total in counts]
 
@@ -172,7 +174,8 @@ def past_forecasts(history: History, today: int) -> Iterator[Past]:
     """
     last = today - (today - _SUNDAY) % 7
     for made in range(last - 7 * WINDOW, last, 7):
-        done, (closed, total) = bisect_right(history.finished, made), history.at(made)
+        done = bisect_right(history.finished, made)
+        (closed, total) = history.at(made)
         if not done or closed >= total:
             continue
         pace = count_periods(made, history.finished)
@@ -185,10 +188,13 @@ def past_forecasts(history: History, today: int) -> Iterator[Past]:
 
 def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> History:
     """Each of ``pieces`` begins with its first item, and ends with its last."""
-    state, work = audience.state, audience.work
+    state = audience.state
+    work = audience.work
     opened, finished, dropped, kept = lists = [list[int]() for _ in History._fields]
     for items in pieces:
-        began, ended, is_open = FOREVER, Instant(0), False
+        began = FOREVER
+        ended = Instant(0)
+        is_open = False
         for one in items:
             known = state.items[one]
             began = min(began, known.created_at)
@@ -207,7 +213,8 @@ def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> Histo
 def _waits(left: set[IssueId], audience: Audience) -> Waits:
     """For the items of ``left``, and for what they wait for in turn."""
     waits: Waits = {}
-    unseen, work = list(left), audience.work
+    unseen = list(left)
+    work = audience.work
     while unseen:
         item = unseen.pop()
         if item not in waits:
@@ -240,7 +247,8 @@ def _forecast(
     history: History, today: int, counts: tuple[int, int, int], chains: Chains, language: Language
 ) -> Forecast:
     """``counts``: open items, unticked tasks, and blockers outside the work."""
-    say, pace = Translations(language).gettext, pace_at(today, history.finished, history.kept)
+    say = Translations(language).gettext
+    pace = pace_at(today, history.finished, history.kept)
     # Agents may finish several steps of a chain in a day, which matters if the plan takes only days.
     steps_a_day = max(1, chains.finished / len(set(history.finished))) if pace.is_daily else 1
     estimate = days_until(sum(counts), pace, chains.left / steps_a_day)
@@ -258,7 +266,8 @@ def _forecast(
 
 @lru_cache(maxsize=1024)
 def _with_record(made: Forecast, history: History, today: int, language: Language) -> Forecast:
-    say, past = Translations(language).gettext, list(past_forecasts(history, today))
+    say = Translations(language).gettext
+    past = list(past_forecasts(history, today))
     held = sum(one.held for one in past)
     enough = _apart(past) >= LEAST_PERIODS
     record = say(_RECORD) % {"held": held, "past": len(past)} if enough else say(_NO_RECORD)
@@ -298,7 +307,8 @@ def _so_far(history: History, today: int, language: Language) -> str:
     if not (recent := [one for one in history.finished if today - 7 * WINDOW < one <= today]):
         return ""
     days = today - recent[0] + 1
-    one, many = message("%(done)s finished in 1 day"), message("%(done)s finished in %(days)s days")
+    one = message("%(done)s finished in 1 day")
+    many = message("%(done)s finished in %(days)s days")
     return Translations(language).gettext(many if days > 1 else one) % {
         "done": len(recent),
         "days": days,
@@ -325,5 +335,6 @@ def _apart(past: list[Past]) -> int:
     count = free = 0
     for one in sorted(past, key=lambda one: one.due):
         if one.made >= free:
-            count, free = count + 1, one.due
+            count = count + 1
+            free = one.due
     return count

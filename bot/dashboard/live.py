@@ -42,7 +42,9 @@ class Live:
         self.uses: set[_Use] = set()
 
     async def events(self, look: Look) -> AsyncIterator[str]:
-        sent, seen, cache = "", None, self._parts.kept(Cache)
+        sent = ""
+        seen = None
+        cache = self._parts.kept(Cache)
         for tick in count():
             if due := tick % ROUND == 0:
                 yield ":\n\n"  # proxies close silent connections
@@ -80,7 +82,8 @@ class Stream(StreamingResponse):
     """Raises Outage if too many are open. They take no room from other requests."""
 
     def __init__(self, live: Live, look: Look, scope: Scope) -> None:
-        self._uses, self._use = live.uses, _Use(address_of(scope["client"], scope["server"]))
+        self._uses = live.uses
+        self._use = _Use(address_of(scope["client"], scope["server"]))
         if ROOM.exceeded_by(self._use, {self._use, *live.uses}):
             raise Outage("too many pages are open")
         super().__init__(live.events(look), 200, {"x-accel-buffering": "no"}, "text/event-stream")

@@ -97,7 +97,8 @@ class Viewer:
 
     def find(self, owner: str, repo: str, number: int | str) -> IssueId:
         """Raises NotFound."""
-        state, wanted = self.audience.state, f"{owner}/{repo}".casefold()
+        state = self.audience.state
+        wanted = f"{owner}/{repo}".casefold()
         if str(number).isdecimal() and len(str(number)) < 12:
             for home, known in state.repositories.items():
                 item = IssueId(home, int(number))

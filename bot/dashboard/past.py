@@ -26,14 +26,17 @@ SHORT = 2_000
 """Entries that are replayed in a thread."""
 SECONDS = 60.0
 """For a replay, with the wait for its turn."""
-WAITING, KEPT = 4, 32
+WAITING = 4
+KEPT = 32
 
 
 class Past:
     def __init__(self, parts: Parts) -> None:
-        self._ledger, self._parts = parts.ledger, parts
+        self._ledger = parts.ledger
+        self._parts = parts
         self._kept: dict[tuple[IssueId, Index], State] = {}
-        self._jobs, self._places = Jobs[State](at_once=1), asyncio.Semaphore(WAITING)
+        self._jobs = Jobs[State](at_once=1)
+        self._places = asyncio.Semaphore(WAITING)
         self._spare: ChildProcess | None = None
 
     async def prepare(self) -> None:
@@ -70,7 +73,8 @@ class Past:
     async def _replay(self, master: IssueId, upto: Index) -> State:
         if upto <= SHORT or not isinstance(self._ledger, LedgerReader):
             return await in_thread(replay.replayed, self._ledger, upto, master)
-        spare, self._spare = self._spare, None
+        spare = self._spare
+        self._spare = None
         process = spare if spare and spare.returncode is None else await _start(self._ledger)
         process.write(f"{upto} {master.repo} {master.number}\n".encode())
         try:

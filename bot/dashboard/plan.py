@@ -32,7 +32,9 @@ INDIRECT = "indirect"
 
 class Plan:
     def __init__(self, master: IssueId, viewer: Viewer, language: Language | None = None) -> None:
-        self.master, self.viewer, self.audience = master, viewer, viewer.audience
+        self.master = master
+        self.viewer = viewer
+        self.audience = viewer.audience
         self.language = language or self.audience.state.policy.language
         self.rollup = shown = PlanSummary(master, viewer.audience)
         self._since = {wait.item: wait.since for wait in shown.waits}
@@ -63,7 +65,8 @@ class Plan:
         return [one for one, its in self.status.items() if its == status]
 
     def summary(self, expected: Forecast | None = None) -> Data:
-        shown, expected = self.rollup, expected or self.forecast
+        shown = self.rollup
+        expected = expected or self.forecast
         weeks = trend(self.master, self.audience)
         dates = {"p50": iso(expected.p50), "p85": iso(expected.p85), "details": [*expected.details]}
         return {
@@ -77,7 +80,8 @@ class Plan:
 
     def row(self, item: IssueId, drawn: Container[IssueId] = ()) -> Data:
         """It names the first blockers, and all that are ``drawn``."""
-        state, blockers = self.audience.state, self.blockers.get(item, ())
+        state = self.audience.state
+        blockers = self.blockers.get(item, ())
         held = taken(item, state) if self.audience.open(item) else None
         end = self.audience.work.end(item) if item in self.contained else None
         status = self._open.get(item) or (end.value if end else INDIRECT)
@@ -126,7 +130,8 @@ class Plan:
     def checks(self) -> Data:
         """Of open pull requests that are work, or close some; first those that wait."""
         state = self.audience.state
-        work, model = self.contained.keys() & self.rollup.open, self.audience.work
+        work = self.contained.keys() & self.rollup.open
+        model = self.audience.work
         work.update([pull for one in work for pull in model.near(one).solved_by])
         pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
 
@@ -138,7 +143,8 @@ class Plan:
 
     def _check(self, pull: IssueId) -> Data:
         state = self.audience.state
-        home, level = state.repositories[pull.repo].snapshot, level_of(state, pull.repo)
+        home = state.repositories[pull.repo].snapshot
+        level = level_of(state, pull.repo)
         found = findings(pull, replace(self.audience, where=home))
         return {
             "item": self.viewer.item(pull),

@@ -35,7 +35,8 @@ async def serving(
     shared: socket | None = None,
 ) -> AsyncIterator[str]:
     """Yields its address. ``count`` gets the reason of each refused connection. Raises Misconfigured."""
-    own, api = settings.dashboard, settings.github_api_url
+    own = settings.dashboard
+    api = settings.github_api_url
     assert own is not None
     pages = settings.github_url
     key = cookie_key(settings)

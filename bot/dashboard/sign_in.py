@@ -69,7 +69,8 @@ class SignIn:
 
     async def finish(self, request: Request) -> Response:
         """Raises UserMistake and Outage."""
-        query, cookies = request.query_params, self.cookies
+        query = request.query_params
+        cookies = self.cookies
         state, back = cookies.read(request, "sign-in") or ("", "")
         if not (state and same(state, query.get("state", ""))):
             raise UserMistake(

@@ -16,7 +16,8 @@ class Titles:
     """A title may have been erased since it was read. The cache checks those that a page has used."""
 
     def __init__(self, parts: Parts) -> None:
-        self._parts, self._lock = parts, threading.Lock()
+        self._parts = parts
+        self._lock = threading.Lock()
         self._plain: dict[TextId, str] = {}
         self._searchable: dict[TextId, str] = {}
 
@@ -30,8 +31,12 @@ class Titles:
 
     def having(self, term: Term, items: Iterable[ItemSnapshot]) -> list[ItemSnapshot]:
         """The ``items`` that ``term`` finds, in any order. Call it in a thread."""
-        word, names, repos, title_of = term.word, term.names, term.repos, self._searchable.get
-        found, unread = list[ItemSnapshot](), list[ItemSnapshot]()
+        word = term.word
+        names = term.names
+        repos = term.repos
+        title_of = self._searchable.get
+        found = list[ItemSnapshot]()
+        unread = list[ItemSnapshot]()
         for one in items:
             if (title := title_of(one.title)) is None:
                 unread.append(one)

@@ -38,7 +38,8 @@ def seen_by(
     repos = frozenset(repo for repo in state.repositories if repo in sees)
     if len(repos) == len(state.repositories):
         return state
-    whole, named = repos, upstream or ()
+    whole = repos
+    named = upstream or ()
     if upstream is not None:
         whole = frozenset(one for one in repos if state.repositories[one].installation is not None)
         repos = whole.union(item.repo for item in upstream)

@@ -38,7 +38,8 @@ class _Budget:
         return self._spent(login) or self._parts.now() - self._refused.get(login, -PAUSE) < PAUSE
 
     def _spent(self, login: str) -> bool:
-        now, group = self._parts.now(), self._parts.group
+        now = self._parts.now()
+        group = self._parts.group
         members = group.size if group else 1
         while self._calls and now - self._calls[0][0] >= 3_600_000:
             self._used[self._calls.popleft()[1]] -= 1
@@ -73,7 +74,8 @@ class Viewers:
             private = set(parts.state.repositories) - self._public()
             found = await asyncio.gather(*(self._sees(user, repo) for repo in private))
             answers = dict(zip(private, found, strict=True))
-        state, public = parts.state, self._public()  # they may have changed meanwhile
+        state = parts.state
+        public = self._public()  # they may have changed meanwhile
         reached = (repo for repo, home in state.repositories.items() if not home.is_out_of_reach)
         sees = frozenset(
             repo for repo in reached if everything or repo in public or answers.get(repo)

@@ -25,7 +25,8 @@ class Warming:
     """For viewers who see all repositories. It waits while an import runs."""
 
     def __init__(self, settings: DashboardSettings, parts: Parts) -> None:
-        self._parts, self._read = parts, -UNREAD
+        self._parts = parts
+        self._read = -UNREAD
         self._viewers = Viewers(replace(settings, open=Open.EVERYTHING), parts)
         self.fault: str | None = None
 
@@ -43,7 +44,8 @@ class Warming:
             await past.close()
 
     async def look(self) -> None:
-        parts, (viewer, _) = self._parts, await self._viewers.of(None)
+        parts = self._parts
+        (viewer, _) = await self._viewers.of(None)
         await home.overview(viewer, Request(parts, {}, {}))
         await in_thread(_compile, parts.state.policy.language)
         if len(parts.state.items) >= self._read + UNREAD:

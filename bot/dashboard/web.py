@@ -56,7 +56,8 @@ HEADERS = {
     "x-frame-options": "DENY",
     "x-robots-tag": "noindex",
 }
-LONGEST_FORM, LONGEST_PATH = 40_000, 1_000
+LONGEST_FORM = 40_000
+LONGEST_PATH = 1_000
 _HOST = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN = message("Sign in to see the work in the repositories that you can read.")
 _NEEDS_KEY = message(
@@ -97,7 +98,9 @@ class Dashboard:
     def __init__(
         self, settings: DashboardSettings, parts: Parts, key: bytes, provider: Provider = Provider()
     ) -> None:
-        self.settings, self.parts, self.pages = settings, parts, all_pages()
+        self.settings = settings
+        self.parts = parts
+        self.pages = all_pages()
         secure = settings.url.startswith("https:")
         self.cookies = Cookies(key, parts.now, secure)
         self.viewers = Viewers(settings, parts)
@@ -133,7 +136,8 @@ class Dashboard:
         await response(scope, receive, send)
 
     async def _answer(self, http: Http) -> Response:
-        host, path = _HOST.fullmatch(http.headers.get("host", "").lower()), http.scope["path"]
+        host = _HOST.fullmatch(http.headers.get("host", "").lower())
+        path = http.scope["path"]
         if not host or (host[1] or host[2]) not in self._hosts:
             return PlainTextResponse(f"To use this address, the operator must set {URL}.\n", 421)
         if http.method == "POST":
@@ -158,7 +162,8 @@ class Dashboard:
         data, incomplete = await self._data(http)
         if path.endswith(".json"):
             return as_json(data | {"incomplete": True} if incomplete else data)
-        frame, version = self._frame(http, page.title), version_of(data, incomplete)
+        frame = self._frame(http, page.title)
+        version = version_of(data, incomplete)
         frame = replace(frame, version=version, incomplete=incomplete, live=live)
         if "hx-request" in http.headers or not (done := self.cookies.read(http, "done")):
             return as_html(page.template, data, frame)
@@ -204,7 +209,8 @@ class Dashboard:
         return visit is not None or self.settings.open is not Open.NO
 
     async def _data(self, http: Http) -> tuple[Data, bool]:
-        visit, (page, request) = self.cookies.visit(http), self._admit(http)
+        visit = self.cookies.visit(http)
+        (page, request) = self._admit(http)
         viewer, incomplete = await self.viewers.of(visit.user if visit else None)
         await self._take_turns()
         data = await page.data(viewer, request)
@@ -254,7 +260,8 @@ class Dashboard:
         return RedirectResponse(_address(http, http.scope["path"]), 303)
 
     def _frame(self, http: Http, title: str) -> Frame:
-        visit, path = self.cookies.visit(http), http.scope["path"]
+        visit = self.cookies.visit(http)
+        path = http.scope["path"]
         here = _referrer(http) if http.method == "POST" else _address(http, path)
         menu = [one for one in self.pages if one.menu is not None and self._may_open(one, visit)]
         return Frame(

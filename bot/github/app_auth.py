@@ -102,7 +102,10 @@ class UserAuth:
         read: Callable[[], Token | None],
         now: Callable[[], Instant],
     ) -> None:
-        self.token, self.source, self._read, self._now = token, source, read, now
+        self.token = token
+        self.source = source
+        self._read = read
+        self._now = now
         remedy = "run `gh auth login`" if source == "gh" else "a new one needs a restart"
         self.refusal = f"the token from {source} {REFUSED} and may have expired: {remedy}"
         self._read_at = Instant(0)
@@ -191,12 +194,14 @@ class AppAuth:
         skew = int(theirs) - self._now()
         if abs(skew - self._skew) < SKEW_NOTICED:
             return False
-        self._skew, self._jwt = skew, None
+        self._skew = skew
+        self._jwt = None
         return True
 
     def trust_own_clock(self) -> None:
         """Use our own time again: the refusal had another reason."""
-        self._skew, self._jwt = 0, None
+        self._skew = 0
+        self._jwt = None
 
     async def _fetch(self, installation: InstallationId, exchange: Exchange) -> Token | Outcome:
         outcome = await exchange(

@@ -221,7 +221,8 @@ def _is_temporary(error: object) -> bool:
 def _edit(text: _Edited) -> Edit | None:
     if text.last_edited_at is None:
         return None
-    editor, account = text.editor, None
+    editor = text.editor
+    account = None
     if editor is not None and editor.database_id is not None:
         login = f"{editor.login}[bot]" if editor.kind == "Bot" else editor.login
         account = {"id": editor.database_id, "login": login, "type": editor.kind}

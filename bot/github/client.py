@@ -205,7 +205,8 @@ class HttpGitHub:
 
     async def _ask(self, call: Call, url: httpx.URL, token: Token, progress: _Progress) -> Outcome:
         """Send the ETag of the last answer, and return that answer again if it is still valid."""
-        key, cached = (call.installation, str(url)), call.method == "GET" and call.etag is None
+        key = (call.installation, str(url))
+        cached = call.method == "GET" and call.etag is None
         known = self._etags.get(key) if cached else None
         headers = {"X-GitHub-Api-Version": API_VERSION}
         if token.value:
@@ -250,7 +251,8 @@ class HttpGitHub:
         """Read the whole body, or none of it if it is longer than any answer that ecos asks for."""
         headers = {name.lower(): value for name, value in response.headers.items()}
         self.dated(headers.get("date"))
-        content, large = bytearray(), False
+        content = bytearray()
+        large = False
         async with AsyncExitStack() as stack:
             stack.push_async_callback(response.aclose)
             async for chunk in response.aiter_bytes():

@@ -92,17 +92,16 @@ class FeedbackReader:
         return await self.fetch_list(ChangeList("reviews", path, Review, size=100))
 
     async def _line_comments(self) -> list[LineComment]:
-        path, order = (
-            f"pulls/{self.ref.number}/comments",
-            (("sort", "created"), ("direction", "desc")),
-        )
+        path = f"pulls/{self.ref.number}/comments"
+        order = (("sort", "created"), ("direction", "desc"))
         return await self.fetch_list(
             ChangeList("line comments", path, LineComment, order, size=100)
         )
 
     async def unresolved_comments(self) -> list[LineComment]:
         """The comments on lines. Only GraphQL says which are resolved; if it does not answer, none is."""
-        comments, resolved = await self._line_comments(), set[str]()
+        comments = await self._line_comments()
+        resolved = set[str]()
         if comments:
             with suppress(Outage):
                 resolved = await self._resolved(comments[0].node_id)
@@ -130,7 +129,8 @@ class FeedbackReader:
 
     async def fetch_list(self, kind: ChangeList[T]) -> list[T]:
         call: Call | None = replace(kind.call(self.installation, self.ref.repo), etag=None)
-        entries, name = list[T](), kind.name.replace(" ", "_")
+        entries = list[T]()
+        name = kind.name.replace(" ", "_")
         try:
             for _ in range(PAGES):
                 assert call is not None

@@ -76,7 +76,8 @@ def named_wait(answer: Answer, now: Instant) -> Instant | None:
 
 def primary(answer: Answer, now: Instant) -> tuple[int, int, Instant] | None:
     """The requests left of the primary limit, that limit, and when it is reset."""
-    left, limit = _left(answer), _whole(answer.headers.get("x-ratelimit-limit"))
+    left = _left(answer)
+    limit = _whole(answer.headers.get("x-ratelimit-limit"))
     reset = _reset(answer, now)
     return None if left is None or limit is None or reset is None else (left, limit, reset)
 

@@ -141,7 +141,8 @@ def review_comments_call(installation: InstallationId, repo: RepoName) -> Call:
 
 def read_review_comments(outcome: Outcome) -> tuple[CommentRead, ...]:
     """One page; empty if there is no list. Raises Outage: NotOffered if GitHub does not show it."""
-    page, kind = _page(outcome, list[_LineComment], "review comments"), CommentKind.REVIEW_COMMENT
+    page = _page(outcome, list[_LineComment], "review comments")
+    kind = CommentKind.REVIEW_COMMENT
     return tuple(_comment(comment, kind, comment.pull_request_url) for comment in page)
 
 

@@ -150,7 +150,9 @@ class ItemRead:
     draft: bool = False
 
     def snapshot(self, repo: RepoId, title: TextId, body: TextId | None) -> ItemSnapshot:
-        id_, created, updated = IssueId(repo, self.number), self.created_at, self.updated_at
+        id_ = IssueId(repo, self.number)
+        created = self.created_at
+        updated = self.updated_at
         return ItemSnapshot(
             id_, self.kind, self.state, title, body, self.author, created, updated, self.draft
         )
@@ -235,7 +237,8 @@ class Pull(Item):
 
     def branches(self, home: Home | None = None) -> Branches | None:
         """``home``: its repository, by default that of its base. ``None`` if the default branch is not known."""
-        base, head = self.base, self.head
+        base = self.base
+        head = self.head
         home = home or (base.repo if base else None)
         if not (base and base.ref and head and home and home.default_branch):
             return None

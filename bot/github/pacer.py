@@ -100,7 +100,8 @@ class Pacer:
 
     def ready_at(self, call: Call, now: Instant, *, background: bool = False) -> Instant:
         """``now`` if ``call`` may be sent now; else the earliest time to ask again."""
-        account, limits = self._account(call.installation), self._limits
+        account = self._account(call.installation)
+        limits = self._limits
         speed = self._compute_speed(account, now)
         share = speed * (KEPT_SHARE - 1) / KEPT_SHARE if background else 1
         most_time = limits.response_time
@@ -166,7 +167,8 @@ class Pacer:
 
     def recall(self, written: Mapping[InstallationId, Iterable[Instant]], now: Instant) -> None:
         """Count the content that was ``written`` before, by any replica, instead of what is counted."""
-        limits, times = self._limits, list[tuple[Instant, InstallationId]]()
+        limits = self._limits
+        times = list[tuple[Instant, InstallationId]]()
         for installation, dates in written.items():
             account = self._account(installation)
             account.content = Window(limits.hour)
@@ -204,7 +206,8 @@ class Pacer:
 
     def allowances(self, now: Instant) -> Iterator[Allowance]:
         """Requests as in GitHub's last answer, until its reset; points and content as counted here."""
-        most_points, most_content = self._limits.points_per_minute, self._limits.content_per_hour
+        most_points = self._limits.points_per_minute
+        most_content = self._limits.content_per_hour
         for home in sorted(filter(None, self._accounts)):
             account = self._accounts[home]
             if account.requests is not None and account.requests[2] > now:

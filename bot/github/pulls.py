@@ -22,7 +22,8 @@ async def branches_of(send: Send, installation: InstallationId, ref: IssueRef) -
 
     ``None`` if GitHub does not show it. Raises Outage.
     """
-    path, what = f"{repository_path(ref.repo)}/pulls", "a pull request"
+    path = f"{repository_path(ref.repo)}/pulls"
+    what = "a pull request"
     pull = if_present(await send(Call(installation, "GET", f"{path}/{ref.number}")), Pull, what)
     if pull is None or pull.base is None or (branches := pull.branches()) is None:
         return None

@@ -140,7 +140,8 @@ def item_from(issue: Issue) -> ItemRead:
     owner, name = ("", "", *issue.repository_url.split("/"))[-2:]
     if not owner or not name:
         raise unexpected("an item", "its repository_url names no repository")
-    parts, blockers = issue.sub_issues_summary, issue.issue_dependencies_summary
+    parts = issue.sub_issues_summary
+    blockers = issue.issue_dependencies_summary
     return replace(
         issue.read(RepoName(owner, name), GHOST),
         closed_at=instant(issue.closed_at) if issue.closed_at else None,

@@ -17,7 +17,8 @@ INSTALLATIONS = "/app/installations"
 RATE_LIMIT = "/rate_limit"
 DELIVERIES = "/app/hook/deliveries"
 USER = "/user"
-SCOPES, EXPIRY = "x-oauth-scopes", "github-authentication-token-expiration"
+SCOPES = "x-oauth-scopes"
+EXPIRY = "github-authentication-token-expiration"
 _PATHS = frozenset({USER, APP, HOOK, INSTALLATIONS, RATE_LIMIT, DELIVERIES})
 _REPOSITORY = re.compile(r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII)
 
@@ -40,7 +41,8 @@ async def ask(github: GitHub, path: str, installation: int | None) -> Mapping[st
     """
     query = _PAGE if path in (INSTALLATIONS, DELIVERIES) else ()
     caller = None if installation is None else InstallationId(installation)
-    call, listed = Call(caller, "GET", path, query), []
+    call = Call(caller, "GET", path, query)
+    listed = []
     while True:
         outcome = await github.send(call)
         if not isinstance(outcome, Answer):

@@ -19,7 +19,8 @@ def announced(answer: Answer) -> str | None:
     """A sentence about the end, if ``answer`` announces it for a day that is near by GitHub's clock."""
     if "sunset" not in answer.headers:
         return None
-    end, now = _date(answer.headers["sunset"]), _date(answer.headers.get("date"))
+    end = _date(answer.headers["sunset"])
+    now = _date(answer.headers.get("date"))
     if end is None or (now is not None and end - now > NOTICE):
         return None
     return f"GitHub will end the version of its API that ecos uses on {end:%Y-%m-%d}: update ecos before that"
@@ -33,7 +34,8 @@ def ended(answer: Answer) -> bool:
     message = explanation.lower() if isinstance(explanation, str) else ""
     if any(word in message for word in _OF_THE_ITEM):
         return False
-    end, now = _date(answer.headers.get("sunset")), _date(answer.headers.get("date"))
+    end = _date(answer.headers.get("sunset"))
+    now = _date(answer.headers.get("date"))
     return "version" in message or (end is not None and now is not None and end <= now)
 
 

@@ -40,7 +40,8 @@ class AsUser:
         state: Callable[[], State],
     ) -> None:
         self._github = github
-        self._owners, self._state = owners, state
+        self._owners = owners
+        self._state = state
         self._accepted = False
         self._user: Json = {}
         self._accounts: dict[InstallationId, Json] = {}
@@ -82,7 +83,8 @@ class AsUser:
         outcome = await self._github.send(Call(None, "GET", "/user"))
         if (user := _object(outcome)) is None:
             return outcome
-        accounts, own = [], str(user.get("login")).casefold()
+        accounts = []
+        own = str(user.get("login")).casefold()
         for login in sorted(self._owners(self._state()) or (own,)):
             if login == own:
                 accounts.append(user)
@@ -95,7 +97,8 @@ class AsUser:
         known = {token_installation(UserId(account["id"])): account for account in accounts}
         if (renamed := token_installation(UserId(user["id"]))) in self._accounts:
             known[renamed] = user
-        self._user, self._accounts = user, known
+        self._user = user
+        self._accounts = known
         if not self._accepted and (refusal := await self._accept()):
             return refusal
         return Answer(200, body=[_installation(account) for account in known.values()])

@@ -23,7 +23,8 @@ def link(previous: bytes, committed: Committed) -> bytes:
     len(key) u32 ‖ len(payload) u32 ‖ kind ‖ key ‖ payload)``, big-endian, kind and key as UTF-8.
     """
     entry = committed.entry
-    kind, key = entry.kind.encode(), entry.key.encode()
+    kind = entry.kind.encode()
+    key = entry.key.encode()
     fixed = _FIXED.pack(
         entry.index,
         entry.term,
@@ -50,7 +51,8 @@ def settle(
     the keys of ``slots`` whose kind is in ``once_kinds``.
     """
     seen = dict(known)
-    time, digest = head.recorded_at, head.hash
+    time = head.recorded_at
+    digest = head.hash
     settled = []
     for slot in slots:
         time = slot.stamped_at if time is None else max(time, slot.stamped_at)
@@ -70,7 +72,9 @@ def settle(
 
 def audit(rows: Iterable[tuple[Committed, bytes]]) -> LogCheck:
     """Check a whole log from its first entry: order, times, hashes."""
-    digest, time, checked = bytes(32), None, 0
+    digest = bytes(32)
+    time = None
+    checked = 0
     for committed, claimed in rows:
         entry = committed.entry
         expected = Index(checked + 1)

@@ -46,7 +46,8 @@ class Checkpointer:
     def grown(self, pages: int) -> None:
         """The write-ahead log has ``pages`` pages. The writer calls this after each commit."""
         if pages < self._pages:
-            self._wake_at, self._empty_at = STEP, BOUND
+            self._wake_at = STEP
+            self._empty_at = BOUND
         self._pages = pages
         if pages >= self._wake_at:
             self._wake_at = pages + STEP

@@ -44,15 +44,19 @@ class FileGuard:
     """Create it right after opening the ledger. ``head``: what the ledger has committed. Any thread may check."""
 
     def __init__(self, path: Path, vfs: str | None, head: Callable[[], Head]) -> None:
-        self._path, self._vfs, self._head = path, vfs, head
-        self._file, self._wal = str(path.absolute()), f"{path.resolve()}-wal"
+        self._path = path
+        self._vfs = vfs
+        self._head = head
+        self._file = str(path.absolute())
+        self._wal = f"{path.resolve()}-wal"
         found = _stat(self._file)
         self._identities = _identity(found), _identity(_stat(self._wal))
         self._written: list[int] | None = _version(found)  # None during a checkpoint
 
     def check(self) -> None:
         """Raises LedgerLost. It costs two system calls, unless another program has written to the file."""
-        written, found = self._written, _stat(self._file)
+        written = self._written
+        found = _stat(self._file)
         if (_identity(found), _identity(_stat(self._wal))) != self._identities:
             raise self._lost(self._gone())
         if written is None or written is not self._written or written == _version(found):

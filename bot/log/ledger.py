@@ -73,7 +73,8 @@ class Ledger(LedgerReader):
             self._erases = erases
             self._writing = threading.Lock()
             self._synchronous = synchronous
-            self._syncing, self._closed = True, False
+            self._syncing = True
+            self._closed = False
             self._fault: Exception | None = None
             try:
                 self._head = super().head()

@@ -141,7 +141,8 @@ class Memory:
         return tuple(islice(found, limit))
 
     def comments_at(self, item: IssueId) -> frozenset[CommentId]:
-        here, places = Place(item.repo, item.number), (one.place for one, _ in self._texts.values())
+        here = Place(item.repo, item.number)
+        places = (one.place for one, _ in self._texts.values())
         return frozenset(one.comment for one in places if one and here.holds(one)) - {0, CREW}
 
     def texts_with(

@@ -121,7 +121,8 @@ class LedgerReader:
 
     def at(self, instant: Instant) -> Index:
         """Binary search: times never decrease along the log, so the column needs no database index."""
-        low, high = 0, int(self.head().index)
+        low = 0
+        high = int(self.head().index)
         while low < high:
             middle = (low + high + 1) // 2
             row = self._one("SELECT recorded_at FROM entries WHERE idx = ?", (middle,))
@@ -147,9 +148,11 @@ class LedgerReader:
         sql = _TEXTS_IN
         values: tuple[int, ...] = (place.repo,)
         if place.number:
-            sql, values = f"{sql} AND number = ?", (*values, place.number)
+            sql = f"{sql} AND number = ?"
+            values = (*values, place.number)
         if place.comment:
-            sql, values = f"{sql} AND comment = ?", (*values, place.comment)
+            sql = f"{sql} AND comment = ?"
+            values = (*values, place.comment)
         rows = self._all(f"{sql} AND idx <= ? LIMIT ?", (*values, upto, limit))
         return tuple(TextId(name) for (name,) in rows)
 

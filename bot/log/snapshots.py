@@ -26,7 +26,9 @@ class Snapshots:
         state: Callable[[], State],
         snapshot_of: Callable[[State], Snapshot | None],
     ) -> None:
-        self._ledger, self._state, self._snapshot_of = ledger, state, snapshot_of
+        self._ledger = ledger
+        self._state = state
+        self._snapshot_of = snapshot_of
         self._saved = state().applied
         self._cpu_seconds = 0.0
         self.fault: str | None = None
@@ -43,7 +45,8 @@ class Snapshots:
         state = self._state()
         if state.applied > self._saved:
             await asyncio.to_thread(self._save, state)
-            self._saved, self.fault = state.applied, None
+            self._saved = state.applied
+            self.fault = None
 
     def _save(self, state: State) -> None:
         start = thread_time()

@@ -81,7 +81,8 @@ class Solo:
         )
 
     async def close(self) -> None:
-        first, self._tail.closing = not self._tail.closing, True
+        first = not self._tail.closing
+        self._tail.closing = True
         if self._writer is None:
             self._tail.end(None)
             return
@@ -105,7 +106,8 @@ class Solo:
         receipts = tuple([Receipt(one.entry.index, one.entry.term) for one in own])
         end = 0
         for asked in group:
-            start, end = end, end + len(asked.proposals)
+            start = end
+            end = end + len(asked.proposals)
             if not asked.answer.done():
                 asked.answer.set_result(receipts[start:end])
         self._waiting -= len(own)

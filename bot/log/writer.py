@@ -98,7 +98,8 @@ class Writer:
             self.loop.call_soon(self._listen)
 
     def _hand_over(self) -> None:
-        gathered, self._gathered = self._gathered, []
+        gathered = self._gathered
+        self._gathered = []
         if gathered:
             self._queue.put(gathered)
 

@@ -62,7 +62,8 @@ class Access:
 
     def agent(self, grant: Grant) -> tuple[Agent, Actor | None]:
         """The agent with this token, and its user. Raises UserMistake if it may do nothing."""
-        name, state = grant.name, self.state()
+        name = grant.name
+        state = self.state()
         agent = agent_named(name, state)
         if agent is None:
             raise UserMistake(f"the agent {name} is not registered any more: see `ecos agent list`")
@@ -75,7 +76,8 @@ class Access:
 
     async def roles(self, grant: Grant, repos: Iterable[RepoId]) -> dict[RepoId, Permission]:
         """An agent's roles: in its own repositories its user's, or triage without one. It reads all public ones."""
-        (agent, user), state = self.agent(grant), self.state()
+        (agent, user) = self.agent(grant)
+        state = self.state()
         homes = {repo: home for repo in repos if (home := state.repositories.get(repo))}
         homes = {repo: home for repo, home in homes.items() if not home.is_out_of_reach}
         if grant.only:  # what it reads may end up in a pull request there
@@ -96,7 +98,8 @@ class Access:
     async def repository(self, grant: Grant, name: str) -> RepoId:
         """The one called ``owner/name`` or ``name``. Raises UserMistake, the same for hidden and unknown ones."""
         # All are looked at, so that an outage does not show which names exist.
-        visible, wanted = await self.visible(grant, self.state().repositories), name.casefold()
+        visible = await self.visible(grant, self.state().repositories)
+        wanted = name.casefold()
         current, former = (
             visible & {repo for known, repo in table.items() if wanted in (str(known), known.name)}
             for table in (self.state().names, self.state().former)
@@ -120,7 +123,8 @@ class Access:
 
     async def role(self, user: Actor, repo: RepoId) -> Permission:
         """Concurrent callers share one request. What was hidden stays so during an outage, and causes no error."""
-        key, known = (user.id, repo), self._known(user, repo)
+        key = (user.id, repo)
+        known = self._known(user, repo)
         if known is None:
             async with self._asking[key], self._room:
                 last = self._roles[key].permission if key in self._roles else None
@@ -150,7 +154,8 @@ class Access:
         return grant.user is not None and await self.role(grant.user, repo) is not Permission.NONE
 
     async def _ask(self, user: Actor, repo: RepoId, last: Permission | None) -> _Role:
-        known, now = self.state().repositories.get(repo), self._now()
+        known = self.state().repositories.get(repo)
+        now = self._now()
         if known is None or known.installation is None or known.is_out_of_reach:
             return _Role(Permission.NONE, now)
         call = reader.permission_call(known.installation, known.snapshot.name, user.login)

@@ -163,7 +163,8 @@ async def commit(log: Log, proposal: Proposal) -> Index:
 
 
 async def _with_one_leader(view: GroupView, work: Coroutine[Any, Any, Result]) -> Result:
-    leader, task = view.leader, asyncio.create_task(work)
+    leader = view.leader
+    task = asyncio.create_task(work)
     try:
         while view.leader in (leader, None):
             await asyncio.wait({task}, timeout=LOOK)

@@ -27,7 +27,8 @@ class _Listed:
     """What is known of one repository ``until`` then. ``of_issue``: by number and digests."""
 
     def __init__(self, names: list[str] | None, until: Instant) -> None:
-        self.failed, self.until = names is None, until
+        self.failed = names is None
+        self.until = until
         self.by_digest = defaultdict[str, list[str]](list)
         self.of_issue: dict[tuple[int, tuple[str, ...]], list[str] | None] = {}
         for name in names or ():
@@ -38,7 +39,9 @@ class LabelNames:
     def __init__(
         self, state: Callable[[], State], github: GitHub, now: Callable[[], Instant]
     ) -> None:
-        self._state, self._github, self._now = state, github, now
+        self._state = state
+        self._github = github
+        self._now = now
         self._listed: dict[RepoId, _Listed] = {}
         self._asking = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
 

@@ -105,9 +105,11 @@ class Messaging(Collector):
 
     async def run(self) -> None:
         """Follows the tokens and the lead."""
-        group, notifier = self.group, self.tokens.changed
+        group = self.group
+        notifier = self.tokens.changed
         while True:
-            seen, role = notifier.rung, (group.leads, group.follows)
+            seen = notifier.rung
+            role = (group.leads, group.follows)
             await self._arrange()
             for name, dispatcher in self.dispatchers.items():
                 dispatcher.look()
@@ -125,7 +127,8 @@ class Messaging(Collector):
     async def _arrange(self) -> None:
         async with self._arranging:
             wanted = self._to_publish()
-            old, self._published = self._published - wanted, self._published & wanted
+            old = self._published - wanted
+            self._published = self._published & wanted
             await self._stop(*map(topic_of, old))
             for grant in wanted - self._published:
                 reader = Reader(self.feed, self.access, grant)

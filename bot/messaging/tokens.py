@@ -74,7 +74,8 @@ class Tokens(Grants):
     ) -> None:
         super().__init__(history)
         self.group = group
-        self._log, self._state = log, state
+        self._log = log
+        self._state = state
 
     async def add(self, grant: Grant) -> str:
         """Returns the token. Raises UserMistake or Outage, as does :meth:`revoke`."""

@@ -50,7 +50,8 @@ class _Onlooker:
     """Replaces the ``DecisionWorker`` if others decide. It only starts the surveys that decisions wait for."""
 
     def __init__(self, context: Context, _: GatherDependencies, surveying: SurveyWorker) -> None:
-        self._context, self._surveying = context, surveying
+        self._context = context
+        self._surveying = surveying
 
     async def run(self) -> None:
         """A survey is made at the start anyway."""
@@ -90,7 +91,8 @@ class Leader:
 
         On the folder of a scan or a token, only the survey runs until it has replaced their made-up installations.
         """
-        context, around = self._context, self._around
+        context = self._context
+        around = self._around
         context.begin(persistent=persistent)
         self._surveying = SurveyWorker(context)
         self._deciding = (DecisionWorker if self._decides else _Onlooker)(

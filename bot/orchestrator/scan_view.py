@@ -77,7 +77,8 @@ def _has_parts(item: IssueId, state: State) -> bool:
 
 def _has_list(item: IssueId, work: Work) -> bool:
     """Whether ``item`` lists enough: checkboxes count all that they name, other entries only their issues."""
-    known, listed = ENTRIES.of(work.state).get(item), set[IssueId]()
+    known = ENTRIES.of(work.state).get(item)
+    listed = set[IssueId]()
     if known is None or is_discussion(item, work.state) or is_standing_list(item, work):
         return False
     for entry in known.entries:

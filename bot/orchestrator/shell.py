@@ -138,7 +138,8 @@ class Shell:
 
     def _take_lead(self) -> None:
         if self._claimed is not None and self._context.state.applied >= self._claimed[1]:
-            (fence, _), self._claimed = self._claimed, None
+            (fence, _) = self._claimed
+            self._claimed = None
             if self._logs:
                 _logger.info("leading", term=fence.term, replica=fence.replica)
             self._context.fence = fence

@@ -61,7 +61,8 @@ class Recheck:
 
     async def refusal(self, proposal: Proposal, payload: Decided | Parked) -> str | None:
         """Why ``proposal``, which contains ``payload``, is wrong; ``None`` if this replica gets the same."""
-        now, proposal = self.context.now, replace(proposal, term=None)
+        now = self.context.now
+        proposal = replace(proposal, term=None)
         if self._is_outdated(payload):
             return OUTDATED
         at = payload.observed.at if isinstance(payload, Decided) else now
@@ -86,7 +87,8 @@ class Recheck:
         return await self.context.read(look)
 
     def _overtakes(self, cause: str) -> bool:
-        inbounds, waiting = self.context.inbounds, self.context.state.waiting
+        inbounds = self.context.inbounds
+        waiting = self.context.state.waiting
         lane = lane_for(inbounds[cause], cause)
         for other, inbound in inbounds.items():
             if other == cause:
@@ -97,7 +99,8 @@ class Recheck:
 
     def _precedes_survey(self, cause: str) -> bool:
         """Whether ``Primary`` would still wait for a survey, which may change what a name means."""
-        context, state = self.context, self.context.state
+        context = self.context
+        state = self.context.state
         inbound = context.inbounds[cause]
         if (source := source_of(inbound)) is None or isinstance(inbound, InstallationChanged):
             return False
@@ -110,7 +113,8 @@ class Recheck:
 
     async def _again(self, cause: str, proposal: Proposal, at: Instant) -> Proposal | None:
         """What ``DecisionWorker`` would propose; ``None`` if it would gather again. Raises Outage."""
-        inbound, targets = self.context.inbounds[cause], TARGET_LIMIT
+        inbound = self.context.inbounds[cause]
+        targets = TARGET_LIMIT
         while targets >= FEWEST_TARGETS:
             around = changed(self.around, salt=salts_of(proposal))
             try:
@@ -119,7 +123,8 @@ class Recheck:
                 raise
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
                 return codec.encode(Parked(cause, broken(error, GATHERING)), cause)
-            self.around.app, state = around.app, self.context.state
+            self.around.app = around.app
+            state = self.context.state
             try:
                 if (decided := decision_on(cause, inbound, gathered, state, at)) is None:
                     return None
@@ -134,7 +139,8 @@ class Recheck:
 
     def _may_give_up(self, proposal: Proposal, payload: Decided | Parked) -> bool:
         """When GitHub fails this replica too: whether the cause has waited long enough to be parked."""
-        context, waiting = self.context, self.context.state.waiting.get(payload.cause)
+        context = self.context
+        waiting = self.context.state.waiting.get(payload.cause)
         if (
             waiting is None
             or not isinstance(payload, Parked)

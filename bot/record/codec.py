@@ -118,7 +118,8 @@ def decode(entry: Entry) -> Payload:
 
     The consensus engine writes ``term-started`` itself, with all data in its term and key.
     """
-    kind, data = entry.kind, entry.payload
+    kind = entry.kind
+    data = entry.payload
     if kind == _TERM_STARTED:
         return TermStarted(entry.term, ReplicaId(entry.key))
     try:
@@ -215,7 +216,8 @@ def _at_once(
 
     If a value has an older or newer version, each value is decoded separately.
     """
-    fast, slow = decoder(shape[tagged_today()]), decoder(shape[Tagged])
+    fast = decoder(shape[tagged_today()])
+    slow = decoder(shape[Tagged])
 
     def read(data: bytes | msgspec.Raw) -> Any:
         try:
@@ -253,7 +255,8 @@ def _wire(noun: Any) -> Any:
     if shape is Received:
         return WrittenReceived(tag(noun.inbound))
     if shape is Decided:
-        facts, actions = _tag_all(noun.facts), _tag_all(noun.actions)
+        facts = _tag_all(noun.facts)
+        actions = _tag_all(noun.actions)
         return WrittenDecided(
             noun.cause, noun.based_on, noun.observed, noun.policy, noun.rules, facts, actions
         )

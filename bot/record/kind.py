@@ -29,7 +29,8 @@ def kind(name: str) -> Callable[[type[Noun]], type[Noun]]:
         if noun in _kinds:
             raise ValueError(f"{noun.__name__} is of the kind {_kinds[noun]!r} already")
         noun = dataclass(frozen=True, slots=True)(noun)
-        _nouns[name], _kinds[noun] = noun, name
+        _nouns[name] = noun
+        _kinds[noun] = name
         return noun
 
     return register

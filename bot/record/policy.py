@@ -53,7 +53,8 @@ class Agent:
     bot: str | None = None
 
 
-TOP_LEVEL, MOST_CAPACITY = 5, 20
+TOP_LEVEL = 5
+MOST_CAPACITY = 20
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,7 +32,8 @@ def _done(document: Document) -> Document:
 
 def _decided(document: Document) -> Document:
     observed = document["observed"]
-    lacks, proposals = observed.pop("lacks", None), observed.pop("proposals", ())
+    lacks = observed.pop("lacks", None)
+    proposals = observed.pop("proposals", ())
     moved = {"related": ("relation-seen", "present"), "redraft": ("redrafted", "text")}
     observed["details"] = [
         *_details(observed, moved),

@@ -79,10 +79,8 @@ class Attempt:
     async def run(self) -> Result:
         """Returns when no process is left. End the claim then."""
         self.claim.report(Event(event="resumed" if self.job.resumed else "claimed"))
-        work, beats = (
-            asyncio.create_task(self._guarded()),
-            asyncio.create_task(self.claim.keep_renewing()),
-        )
+        work = asyncio.create_task(self._guarded())
+        beats = asyncio.create_task(self.claim.keep_renewing())
         try:
             ends: list[asyncio.Future[Any]] = [work, beats, self.claim.stopped]
             await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
@@ -271,7 +269,8 @@ class Attempt:
         """Return a result if the agent has failed for a fault of its profile."""
         if not did_work:
             await self.claim.check()  # It may have asked a question.
-        job, progress = self._launch(workspace), self.claim.progress
+        job = self._launch(workspace)
+        progress = self.claim.progress
         if job.minutes is not None:
             job = replace(job, minutes=job.minutes - progress.alive / 60)
         if job.dollars is not None:

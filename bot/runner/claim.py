@@ -84,7 +84,9 @@ class Claim:
 
     async def end(self, result: Result) -> None:
         """Tell the bot, which takes the issue back, or waits for its pull request."""
-        name, token, pull = self._parts.profile.name, self.job.token, result.pull_request
+        name = self._parts.profile.name
+        token = self.job.token
+        pull = result.pull_request
         end = runs.End(
             name,
             token,
@@ -141,7 +143,8 @@ class Claim:
 
     async def _beat(self, *, insist: bool = False, text_digest: str = "") -> str:
         """Returns why the bot is stale, if so. An agent that has finished is judged, even if it ended at its limit."""
-        bot, progress = self._parts.bot, self.progress
+        bot = self._parts.bot
+        progress = self.progress
         beat = runs.Beat(
             self._parts.profile.name,
             self.job.token,
@@ -151,7 +154,8 @@ class Claim:
             self._secrets.take_fingerprints() if self.job.takes_fingerprints else (),
             text_digest,
         )
-        alive, spent = progress.alive, progress.dollars or 0
+        alive = progress.alive
+        spent = progress.dollars or 0
         answer = await (bot.insist if insist else bot.call)(BEAT, beat)
         self._resize(answer.slots)
         if not answer.stop:  # a person may have raised a limit
@@ -182,7 +186,8 @@ class Claim:
             raise asyncio.CancelledError
 
     def begin_stage(self, stage: Stage, activity: str) -> None:
-        self.stage, self.activity = stage, activity
+        self.stage = stage
+        self.activity = activity
         self._save()
 
     def _save(self) -> None:

@@ -10,7 +10,8 @@ from bot.api.rpc.client import Client
 from bot.errors import Outage
 from bot.vocabulary import Duration
 
-FIRST_PAUSE, LONGEST_PAUSE = 0.1, 5.0
+FIRST_PAUSE = 0.1
+LONGEST_PAUSE = 5.0
 """Seconds between tries."""
 
 
@@ -18,7 +19,8 @@ class Connection:
     """``find`` raises Outage if no bot runs. ``changed`` gets the first error of an outage, and ``None`` at its end."""
 
     def __init__(self, find: Callable[[], Address], deadline: Duration) -> None:
-        self._find, self._deadline = find, deadline
+        self._find = find
+        self._deadline = deadline
         self.url = find().url
         self.changed: Callable[[Outage | None], None] = lambda _: None
         self._clients: dict[Address, Client] = {}

@@ -63,7 +63,8 @@ class IssueFiles:
 
     def __init__(self, root: Path, item: str) -> None:
         name = re.sub("[/#]", "+", item.lower())
-        self.scratch, self.log = root / "issues" / name, root / "logs" / f"{name}.log"
+        self.scratch = root / "issues" / name
+        self.log = root / "logs" / f"{name}.log"
         self._saved, self._new, self._lock = (
             root / "issues" / f"{name}.{suffix}" for suffix in ("json", "new", "lock")
         )

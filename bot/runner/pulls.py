@@ -116,7 +116,8 @@ class Pulls:
         return read_item(await self.github.send(Call(None, "GET", path)))
 
     async def add_label(self, ref: IssueRef, label: str) -> None:
-        path, what = f"{repository_path(ref.repo)}/issues/{ref.number}/labels", f"a label for {ref}"
+        path = f"{repository_path(ref.repo)}/issues/{ref.number}/labels"
+        what = f"a label for {ref}"
         outcome = await self.github.send(Call(None, "POST", path, body={"labels": [label]}))
         answer = spoken(outcome, what)
         if answer.status != 200:
@@ -128,7 +129,8 @@ class Pulls:
             return found
         base = (await self.remote(ref.repo)).default_branch
         wanted = {"title": title, "body": body, "head": branch, "base": base}
-        path, what = f"{repository_path(ref.repo)}/pulls", f"a pull request for {ref}"
+        path = f"{repository_path(ref.repo)}/pulls"
+        what = f"a pull request for {ref}"
         outcome = await self.github.send(Call(None, "POST", path, body=wanted | {"draft": True}))
         if isinstance(outcome, Answer) and "draft pull requests are not" in _why(outcome).lower():
             outcome = await self.github.send(Call(None, "POST", path, body=wanted))

@@ -39,10 +39,13 @@ class Runner:
 
     def __init__(self, parts: Parts, asked: runs.Next, *, once: bool = False) -> None:
         self.attempts: dict[int, Attempt | None] = {}
-        self.idle, self.faults = "", 0
-        self._parts, self._once = parts, once
+        self.idle = ""
+        self.faults = 0
+        self._parts = parts
+        self._once = once
         self._asked = replace(asked, lasting=CLAIM_SECONDS)
-        self._wanted, self._reason = asked.limits.slots or 1, ""
+        self._wanted = asked.limits.slots or 1
+        self._reason = ""
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._looking: set[int] = set()
         """The slots whose answer comes at once, and may be an attempt."""
@@ -155,7 +158,8 @@ class Runner:
         profile = self._parts.profile
         self._note_missing_tests(job.repository)
         attempt = self.attempts[slot] = Attempt(self._parts, slot, job, self._resize)
-        self._reason, result = "", _LEFT
+        self._reason = ""
+        result = _LEFT
         try:
             if not self._leaving.is_set():
                 result = await attempt.run()
@@ -221,7 +225,8 @@ class Runner:
             self._notice(f"Old workspaces were not removed: {error}")
             return
         for item in ended:
-            files, workspace = parts.folder.issue(item), kept[item]
+            files = parts.folder.issue(item)
+            workspace = kept[item]
             try:
                 if not await parts.pulls.has_ended(workspace.ref):
                     self._still_open.add(item)

@@ -156,6 +156,7 @@ def components(
                 if low[item] < place:
                     low[path[-1][0]] = min(low[path[-1][0]], low[item])
                     continue
-                group, stack[place:] = stack[place:], []
+                group = stack[place:]
+                stack[place:] = []
                 low.update(dict.fromkeys(group, done))
                 yield group

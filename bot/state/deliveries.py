@@ -44,7 +44,8 @@ def lost(state: State, now: Instant) -> Instant | None:
 
     A webhook that never gets through counts a day later, so that many of them lead to one import a day.
     """
-    oldest, checked = now - kept(state), state.reconciled or now
+    oldest = now - kept(state)
+    checked = state.reconciled or now
     late = [missed.at for missed in state.missed.values() if missed.at < oldest]
     if checked >= oldest and min(late, default=oldest) >= oldest - DAY:
         return None

@@ -24,7 +24,8 @@ BODIES = 8
 
 NO_RECORD = LinkRecord()
 """The record of a link without proof or declaration; never stored."""
-_ORIGIN, _WORDS = attrgetter("origin"), attrgetter("words")
+_ORIGIN = attrgetter("origin")
+_WORDS = attrgetter("words")
 
 
 def state_evidence(branch: State, origin: Origin, statement: Statement, index: Index) -> None:

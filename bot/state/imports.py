@@ -106,7 +106,8 @@ def progress(state: State, repo: RepoId) -> Progress | None:
 
 def listed_until(state: State, repo: RepoId) -> Instant:
     """Ecos knows every item that ``repo`` had before this time."""
-    home, known = state.repositories.get(repo), progress(state, repo)
+    home = state.repositories.get(repo)
+    known = progress(state, repo)
     if home is None or home.installation is None:
         return Instant(0)
     if known is not None and ITEMS in known.read:
@@ -121,7 +122,8 @@ def listed_until(state: State, repo: RepoId) -> Instant:
 def advance(branch: State, fact: ImportAdvanced, index: Index, now: Instant) -> None:
     if branch.imports.get(fact.repo) != fact.since:
         return
-    known, step = progress(branch, fact.repo) or Progress(fact.since, now, now), fact.step
+    known = progress(branch, fact.repo) or Progress(fact.since, now, now)
+    step = fact.step
     pages = {**dict(known.pages), step.what: step.onward}
     advanced = replace(
         known,
@@ -139,7 +141,8 @@ def begin(branch: State, fact: ImportBegun, index: Index, now: Instant) -> None:
 
 def start(branch: State, repo: RepoId, index: Index) -> None:
     """Begin the import of ``repo``, which has a new installation. After a scan, only what changed since is read."""
-    known, scan = branch.repositories.get(repo), SCANS.of(branch).get(repo)
+    known = branch.repositories.get(repo)
+    scan = SCANS.of(branch).get(repo)
     after_scan = known is not None and is_scan(known.installation)
     complete = repo not in branch.imports or repo in branch.changed
     earlier = branch.changed.get(repo, FOREVER)

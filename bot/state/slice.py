@@ -80,7 +80,8 @@ class _Field:
         self._narrow = narrow
 
     def __get__(self, part: Slice, owner: type) -> object:
-        whole, items = part.whole, part.among
+        whole = part.whole
+        items = part.among
         value = getattr(whole, self._name) if items is None else self._narrow(whole, items)
         setattr(part, self._name, value)
         return value

@@ -43,7 +43,8 @@ class FeatureTable(Generic[Key, Value]):
         """The keys whose value differs between a slice and its branch. Most decisions write to no such table."""
         if before.tables is after.tables:
             return ()
-        old, new = self.of(before), self.of(after)
+        old = self.of(before)
+        new = self.of(after)
         if self.whole:
             return (
                 [key for key in {*old, *new} if old.get(key) != new.get(key)]
@@ -131,7 +132,8 @@ class SeenTables(Mapping[str, Table[Any, Any]]):
     def set(self, name: str, table: Table[Any, Any]) -> "SeenTables":
         """The copy shares the other parts, so that a table that nobody wrote stays the same object."""
         copy = SeenTables(self._state, self._items)
-        copy._parts, copy._written = self._parts, self._written | {name: table}
+        copy._parts = self._parts
+        copy._written = self._written | {name: table}
         return copy
 
 

@@ -33,7 +33,8 @@ def may_show_code(state: State, source: RepoId, where: RepoId) -> bool:
     """
     if not may_know(state, source, where):
         return False
-    home, here = state.repositories[source].snapshot, state.repositories[where].snapshot
+    home = state.repositories[source].snapshot
+    here = state.repositories[where].snapshot
     if _can_all_read(home, here, state.policy, state.repositories):
         return True
     if here.visibility is Visibility.PUBLIC:
@@ -103,7 +104,8 @@ def may_know(state: State, repo: RepoId, where: RepoId) -> bool:
 
 def may_know_in_reach(state: State, repo: RepoId, where: RepoId) -> bool:
     """Whether they may know of ``repo`` while the token reaches it; never if ecos does not know one of the two."""
-    home, here = state.repositories.get(repo), state.repositories.get(where)
+    home = state.repositories.get(repo)
+    here = state.repositories.get(where)
     if home is None or here is None:
         return False
     return may_name(home.snapshot, here.snapshot, state.policy, state.repositories)

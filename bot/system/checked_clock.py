@@ -20,7 +20,8 @@ TOLERANCE = Duration(30_000)
 """Clocks that differ by no more than this agree. ``Date`` has whole seconds, and an answer takes time."""
 INTERVAL = 1.0
 """Seconds between two comparisons with the machine's clock."""
-FIRST_ASKS, ASK_EVERY = (1, 2, 4, 8, 16, 32), 60
+FIRST_ASKS = (1, 2, 4, 8, 16, 32)
+ASK_EVERY = 60
 """After so many comparisons that leave a doubt, GitHub is asked for the time."""
 START_TIMEOUT = 5.0
 """Seconds that a start waits for GitHub's time."""
@@ -40,7 +41,9 @@ class CheckedClock:
         steady: Callable[[], int],
         logged: Callable[[], Instant | None],
     ) -> None:
-        self._machine, self._steady, self._logged = machine, steady, logged
+        self._machine = machine
+        self._steady = steady
+        self._logged = logged
         self._offset = min(machine(), logged() or machine()) - steady()
         self._new = logged() is None
         self._heard = self._doubted = self._refuted = self._warned = False
@@ -50,7 +53,8 @@ class CheckedClock:
         self.fault: str | None = None
 
     def __call__(self) -> Instant:
-        machine, own = self._machine(), self._steady() + self._offset
+        machine = self._machine()
+        own = self._steady() + self._offset
         return machine if _agree(machine, own) else Instant(own)
 
     @property
@@ -63,7 +67,8 @@ class CheckedClock:
         """Take the ``Date`` header of an answer from GitHub."""
         if (theirs := _parsed(date)) is None:
             return
-        machine, own = self._machine(), self._steady() + self._offset
+        machine = self._machine()
+        own = self._steady() + self._offset
         self._refuted = not _agree(machine, theirs)
         if not self._refuted:
             self._set(machine)
@@ -110,9 +115,11 @@ class CheckedClock:
 
         An answer from before the doubt does not count: it may have waited in the socket.
         """
-        ahead, log = self.ahead, structlog.get_logger()
+        ahead = self.ahead
+        log = structlog.get_logger()
         if bool(ahead) != self._doubted:
-            self._doubted, self._refuted = bool(ahead), False
+            self._doubted = bool(ahead)
+            self._refuted = False
         if not self._warned and (ahead < 0 or (ahead and self._refuted)):
             self._warned = True
             log.warning(
@@ -124,7 +131,8 @@ class CheckedClock:
             log.info("ecos follows the machine's clock again")
 
     def _set(self, now: int) -> None:
-        before, self._offset = self(), now - self._steady()
+        before = self()
+        self._offset = now - self._steady()
         if not _agree(before, now):
             self.corrected()
 

@@ -36,7 +36,8 @@ def remove_tree(path: Path) -> None:
     if sys.platform == "win32" and not str(path.absolute()).startswith("\\\\"):
         # Only with this prefix can Windows name a file called `nul`, or a path of over 260 characters.
         path = Path("\\\\?\\" + os.path.normpath(path.absolute()))
-    waiting, emptied = [path] if os.path.lexists(path) else [], []
+    waiting = [path] if os.path.lexists(path) else []
+    emptied = []
     while waiting:
         one = waiting.pop()
         if is_link(one):

@@ -21,7 +21,8 @@ GRACE = 3
 """Seconds between SIGTERM and SIGKILL."""
 MARK = "ECOS_PROCESS_TREE"
 """A variable by which processes are found if they have no keeper: it was killed, or this is macOS."""
-_PR_SET_PDEATHSIG, _PR_SET_CHILD_SUBREAPER = 1, 36
+_PR_SET_PDEATHSIG = 1
+_PR_SET_CHILD_SUBREAPER = 36
 
 
 def kill_marked(mark: str) -> None:

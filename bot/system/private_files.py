@@ -118,7 +118,8 @@ else:
 
     def how_to_hide_key(key: Path, ledger: Path | None) -> str | None:
         """``None`` if it is hidden. A key that is not of the ledger's owner may be readable for a group."""
-        status, user = key.stat(), ledger.stat().st_uid if ledger else os.geteuid()
+        status = key.stat()
+        user = ledger.stat().st_uid if ledger else os.geteuid()
         if status.st_uid == user:
             return how_to_hide(key) if is_exposed(key) else None
         give = f"sudo chown {user} {quote(str(key))} && sudo {how_to_hide(key)}"

@@ -11,7 +11,8 @@ from io import TextIOWrapper
 from pathlib import Path
 
 WINDOWS = sys.platform == "win32"
-NAME, SECOND_NAME = "ecos", "ecos-bot"
+NAME = "ecos"
+SECOND_NAME = "ecos-bot"
 """The second is for users who have another program with the first name."""
 _PLAIN = re.compile(r"[\w:./\\-]+", re.ASCII)
 _HINT = re.compile(r"(?<=`)ecos(?= [a-z-])")
@@ -29,7 +30,8 @@ def renamed(text: str) -> str:
 
 def this_program() -> str:
     """What to type to start this program again: its name if the PATH leads here, else its path."""
-    name, started = program_name(), Path(sys.argv[0])
+    name = program_name()
+    started = Path(sys.argv[0])
     on_path = shutil.which(name)
     if started.stem.lower() != name or (on_path and Path(on_path).parent == started.parent):
         return name

@@ -53,7 +53,8 @@ def _is_trusted(account: Any) -> bool:
 
 def _private(*, inherited: bool) -> Any:
     """An access list that takes nothing from the folder above. ``inherited``: by what is made below."""
-    flags, user = "OICI" * inherited, security.ConvertSidToStringSid(_user())
+    flags = "OICI" * inherited
+    user = security.ConvertSidToStringSid(_user())
     return security.ConvertStringSecurityDescriptorToSecurityDescriptor(
         f"D:P(A;{flags};FA;;;SY)(A;{flags};FA;;;{user})", security.SDDL_REVISION_1
     )

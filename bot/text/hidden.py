@@ -66,7 +66,9 @@ def without_invisible(source: str) -> str:
 
 
 def _is_needed(source: str, at: int) -> bool:
-    letter, before, after = source[at], source[at - 1 : at], source[at + 1 : at + 2]
+    letter = source[at]
+    before = source[at - 1 : at]
+    after = source[at + 1 : at + 2]
     if letter in "\ufe0e\ufe0f":
         return bool(_EMOJI.match(before)) or (after == "\u20e3" and before in "#*0123456789")
     if letter in "\u200c\u200d" and _JOINING.match(before):
@@ -87,7 +89,8 @@ def _without_comments(source: str) -> str:
     signs = [*_SIGN.finditer(source)]
     literal = _literal_signs(source) if len(signs) <= MOST_SIGNS else set()
     markup = (sign for nth, sign in enumerate(signs) if nth not in literal)
-    parts, at = list[str](), 0
+    parts = list[str]()
+    at = 0
     for sign in markup:
         if sign.start() < at or sign.lastgroup is None:
             continue
@@ -126,7 +129,9 @@ def with_quotes_marked(source: str) -> str:
     source = re.sub(r"(?i)<blockquote\b[^<>]*>", rf"\g<0>{QUOTE_MARK} ", source)
     if not _MAY_QUOTE.search(source):
         return source
-    lines, end, marks = _LINE.findall(source), 0, dict[int, str]()
+    lines = _LINE.findall(source)
+    end = 0
+    marks = dict[int, str]()
     for token in _parser(inline=False).parse(source):
         if token.type == "blockquote_open" and token.map and token.map[0] >= end:
             line = lines[token.map[0]]

@@ -149,7 +149,8 @@ def _distinct(found: Iterator[LinkStatement]) -> tuple[LinkStatement, ...]:
     claims: dict[object, tuple[LinkStatement, object, int]] = {}
     surest: dict[object, int] = {}
     for claim in found:
-        target, sureness = claim.mention.folded(), _sureness(claim)
+        target = claim.mention.folded()
+        sureness = _sureness(claim)
         key = (claim.relation, claim.inverse, claim.keyword, claim.guess, claim.either, target)
         claims.setdefault(key, (claim, target, sureness))
         if sureness >= surest.get(target, 0):
@@ -193,7 +194,8 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Link
             yield from _of_tables(all_named, source, grammar, above.label())
             continue
         all_named = unwrapped(all_named, source, grammar)
-        stack, entries = stacked(all_named, source), dict(of_entries(all_named, source, grammar))
+        stack = stacked(all_named, source)
+        entries = dict(of_entries(all_named, source, grammar))
         for one in all_named:
             over = above.over(one, source)
             if one.line.start in stack:
@@ -223,7 +225,8 @@ def _of_tables(
     above = over.word if over else None
     notes = {one.cell.line.start: one for one in noted(cells, source, grammar, above)}
     for start, one in of.items():
-        note, labels = notes.get(start), values.get(start, [])
+        note = notes.get(start)
+        labels = values.get(start, [])
         if note is None or not note.others:
             context = Over(note.word, vague=True) if note and note.word else None
             context = Over(None) if note and note.unclear else context
@@ -291,7 +294,8 @@ def _claim(line: Line, sighting: Sighting, found: Stated | None, either: int) ->
     mention = sighting.mention
     if found is None:
         return _mentioned(mention)
-    start, word = mention.start, found.word
+    start = mention.start
+    word = found.word
     if found.begin < sighting.begin:
         opens = not line.text[: found.begin].strip(" \x02")
         offset = line.start if opens else line.span(found.begin, found.begin + 1)[0]

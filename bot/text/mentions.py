@@ -155,7 +155,8 @@ def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
 
 def _after_its_kind(line: Line, source: str, grammar: Grammar, seen: _Written) -> _Written:
     """Find the repository before the kind of item: ``WAZAA Master Issue #29`` is in WAZAA."""
-    text, at = line.text, seen.begin
+    text = line.text
+    at = seen.begin
     if seen.repo or not _KIND_ENDS.search(text, max(0, at - 4), at):
         return seen
     match = _CALLED.search(text, max(0, at - 140), at)
@@ -188,9 +189,13 @@ def _mention(match: re.Match[str], grammar: Grammar, code: str | None) -> _Writt
         url = match["url"].rstrip(TRAIL)
         return _item(url, begin, grammar)
     number = int(match["named"] or match["coded"] or match["gh"] or match["here"])
-    owner, repo, gap = match["owner"], match["repo"], match["gap"]
+    owner = match["owner"]
+    repo = match["repo"]
+    gap = match["gap"]
     if code is not None:
-        owner, repo, gap = None, code, match["space"]
+        owner = None
+        repo = code
+        gap = match["space"]
     if repo and not (repo.casefold() in grammar.aliases or (owner and not gap and repo.isascii())):
         if not gap:
             return None

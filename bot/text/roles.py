@@ -124,7 +124,8 @@ def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
 
 
 def role_at(text: str, begin: int, end: int, grammar: Grammar) -> Role:
-    before, after = text[max(0, begin - LONGEST_WORD) : begin], text[end : end + LONGEST_WORD]
+    before = text[max(0, begin - LONGEST_WORD) : begin]
+    after = text[end : end + LONGEST_WORD]
     if (role := _role_of(_last_words(text, begin), grammar)) is not None:
         return role
     if _is_other_label(text, begin, grammar):

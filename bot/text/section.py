@@ -139,7 +139,8 @@ def _standing(sections: list[_Section], name: str) -> Standing | None:
 def _sections(body: str) -> list[_Section]:
     """The sections in order, none within another. A marker that belongs to none is ordinary text."""
     found: list[_Section] = []
-    markers, at = _markers(body)[:MARKER_LIMIT], 0
+    markers = _markers(body)[:MARKER_LIMIT]
+    at = 0
     blocks = Blocks(body)
     for marker, following in zip(markers, [*markers, None][1:], strict=True):
         if marker.start < at:
@@ -172,10 +173,12 @@ def _intact(body: str, marker: _Marker, at: int) -> _Section | None:
     """The section that ``marker`` opens or ends, if all its lines are unchanged; not before ``at``."""
     _, count, wanted = marker.token
     if marker.opens:
-        start, end = marker.start, _forward(body, marker.end, count)
+        start = marker.start
+        end = _forward(body, marker.end, count)
         content = body[body.find("\n", marker.end) + 1 : end]
     else:
-        start, end = _back(body, marker.start, count), marker.end
+        start = _back(body, marker.start, count)
+        end = marker.end
         content = _chomped(body[start : marker.start])
     if start < at or end < 0 or digest(content) != wanted:
         return None
@@ -224,7 +227,8 @@ def _back(body: str, at: int, count: int) -> int:
 
 def _cut(body: str, section: _Section) -> str:
     """``body`` without ``section`` and the gap before it; if nothing is before it, without the gap after it."""
-    before, after = body[: section.start], body[section.end :]
+    before = body[: section.start]
+    after = body[section.end :]
     for gap in _GAPS:
         if before.endswith(gap):
             return before.removesuffix(gap) + after
@@ -260,7 +264,8 @@ def _places(body: str, first: _Section | None, written: str) -> Iterator[str]:
     """Candidate bodies: ``written`` in place of ``first``, after a gap if a block would swallow it, or elsewhere."""
     gap = 2 * _newline(body)
     if first is not None:
-        before, after = body[: first.start], body[first.end :]
+        before = body[: first.start]
+        after = body[first.end :]
         for apart in (before, before + gap):
             if not hides_what_follows(apart):
                 yield apart + written + after

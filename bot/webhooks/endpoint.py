@@ -139,10 +139,8 @@ class WebhookEndpoint:
         """The answer to a request that was read to its end."""
         if not verified(self.hook.secrets, body, headers.get(b"x-hub-signature-256", b"")):
             return UNSIGNED
-        event, delivery = (
-            headers.get(b"x-github-event", b""),
-            headers.get(b"x-github-delivery", b""),
-        )
+        event = headers.get(b"x-github-event", b"")
+        delivery = headers.get(b"x-github-delivery", b"")
         if not (_EVENT.fullmatch(event) and _DELIVERY.fullmatch(delivery)):
             return Answer(
                 400, "malformed", "X-GitHub-Event or X-GitHub-Delivery is missing or invalid\n"

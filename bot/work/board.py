@@ -29,7 +29,8 @@ class Board:
         before = self.work
         if state is before.state and now // DAY == before.today:
             return
-        work, touched = Work(state, self._sees.__contains__, now), self.touched
+        work = Work(state, self._sees.__contains__, now)
+        touched = self.touched
         self.touched = set()
         if work.today != before.today or not all(map(is_, setting(state), setting(before.state))):
             self._fill(work)
@@ -60,7 +61,9 @@ class Board:
 
     def _fill(self, work: Work) -> None:
         found = sort_out(open_items(work), work)
-        self.work, self._ready, self._others = work, [*found.ready], {**found.others}
+        self.work = work
+        self._ready = [*found.ready]
+        self._others = {**found.others}
         self._ranks = {one.item: one for one in found.ready}
         self._scopes: dict[IssueId, set[IssueId]] = {}
         self._sorted: dict[IssueId, Sorted] = {}
@@ -87,7 +90,8 @@ class Board:
 
 def _earlier(items: Iterable[IssueId], work: Work) -> set[IssueId]:
     """All items that ``items`` wait for, transitively. Their ranks depend on ``items``."""
-    found, ahead = set[IssueId](), [*items]
+    found = set[IssueId]()
+    ahead = [*items]
     while ahead:
         new = {*work.awaited(ahead.pop())} - found
         found |= new

@@ -44,7 +44,8 @@ def changed(items: Iterable[IssueId], before: State, after: State) -> dict[Issue
 
     Each maps to whether the change can affect other items. A claim cannot.
     """
-    found, links = dict[IssueId, bool](), before.links is not after.links
+    found = dict[IssueId, bool]()
+    links = before.links is not after.links
     for item in items:
         key = keys.item_key(item)
         if before.version(key) == after.version(key):
@@ -84,7 +85,8 @@ def shown(item: IssueId, work: Work) -> object:
 
 def shape(item: IssueId, work: Work) -> object:
     """Everything about ``item`` that the status or rank of another item can depend on."""
-    state, near = work.state, work.near(item)
+    state = work.state
+    near = work.near(item)
     known = state.items.get(item)
     return (
         known and (known.kind, ending(item, state), marked(item, state).marks.priority),

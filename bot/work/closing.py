@@ -47,7 +47,8 @@ def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
     Empty while its branches are unknown. Statements that an earlier version of ecos read are left out.
     """
     state = work.state
-    branches, statement = BRANCHES.of(state).get(pull), state.statements.get(Origin(pull))
+    branches = BRANCHES.of(state).get(pull)
+    statement = state.statements.get(Origin(pull))
     if branches is None:
         return {}
     found: dict[IssueId, Closer] = {}

@@ -68,7 +68,8 @@ class DependencyGraph(Graph):
         """The original of an item that was closed as a duplicate; for any other item, the item itself."""
         if self.end(item) is not Status.DROPPED:
             return item
-        at, seen = item, {item}
+        at = item
+        seen = {item}
         while (originals := self.near(at).originals) and is_dropped(at, self.state):
             at = min(originals)
             if at in seen:
@@ -129,7 +130,8 @@ class DependencyGraph(Graph):
     def _resolved(self, item: IssueId, needs: Mapping[IssueId, Link]) -> tuple[Dependency, ...]:
         if not needs:
             return ()
-        wholes, found = self._exempt(item), dict[IssueId, Dependency]()
+        wholes = self._exempt(item)
+        found = dict[IssueId, Dependency]()
         for named in sorted(one for one in needs if not self._is_spared(item, one, needs[one])):
             target = self.original(named)
             if target != item and target not in wholes and (named == target or target not in found):
@@ -169,7 +171,8 @@ class DependencyGraph(Graph):
 
         A pull request has none unless its own description says "Part of". Otherwise a comment could make its check
         pass. An ancestor that is only inferred cancels no dependency."""
-        known, origin = self.state.items.get(item), Origin(item)
+        known = self.state.items.get(item)
+        origin = Origin(item)
         if known is not None and known.kind is ItemKind.PULL_REQUEST:
             links = (self.state.links[one] for one in self.near(item).parents.values())
             return self.ancestors(item) if any(one.confirmed_at(origin) for one in links) else ()

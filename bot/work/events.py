@@ -122,7 +122,8 @@ _LAST: list[tuple[Transition, WorkStep]] = []
 def work_step(step: Transition) -> WorkStep:
     """The last result is cached, since several features ask about the same entry in a row."""
     if not _LAST or _LAST[0][0] is not step:
-        before, after = for_readers(step.before, None), for_readers(step.after, None)
+        before = for_readers(step.before, None)
+        after = for_readers(step.after, None)
         seeds = changed(touched(step.before, step.payload), step.before, step.after)
         items = dict(sorted(affected(seeds, partial(shape, work=before), after).items()))
         _LAST[:] = [(step, WorkStep(before, after, items))]

@@ -34,7 +34,8 @@ class Graph:
     """The graph for a viewer who ``sees`` some repositories; others have no effect. Items are read lazily, once."""
 
     def __init__(self, state: State, sees: Callable[[RepoId], bool]) -> None:
-        self.state, self.sees = state, sees
+        self.state = state
+        self.sees = sees
         self._entries = ENTRIES.of(state)
         self._near: dict[IssueId, Near] = {}
         self._listed: dict[IssueId, Listing] = {}
@@ -72,7 +73,8 @@ class Graph:
         return self.listing(plan).entries
 
     def parts(self, item: IssueId) -> Ends:
-        near, listed = self.near(item), self.listing(item).requires
+        near = self.near(item)
+        listed = self.listing(item).requires
         return {one: near.named[one] for one in listed} | {**near.parts} if listed else near.parts
 
     def parents(self, item: IssueId) -> Ends:
@@ -86,12 +88,14 @@ class Graph:
 
     def work_of(self, item: IssueId) -> Ends:
         """The parts of ``item``, the items that implement it, and the items that it coordinates."""
-        parts, others = self.parts(item), self.near(item).served_by
+        parts = self.parts(item)
+        others = self.near(item).served_by
         return {**others, **parts} if others else parts
 
     def wholes(self, item: IssueId) -> Ends:
         """The inverse of :meth:`work_of`."""
-        parents, others = self.parents(item), self.near(item).serves
+        parents = self.parents(item)
+        others = self.near(item).serves
         return {**others, **parents} if others else parents
 
     def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
@@ -173,13 +177,17 @@ class Graph:
         return {*near.needed_by}.union(*listed) if near.named_by else near.needed_by
 
     def _read(self, item: IssueId, links: Iterable[Link]) -> Near:
-        records, entries, sees = self.state.links, self._entries, self.sees
-        found, unconfirmed = defaultdict[str, dict[IssueId, Link]](dict), list[Link]()
+        records = self.state.links
+        entries = self._entries
+        sees = self.sees
+        found = defaultdict[str, dict[IssueId, Link]](dict)
+        unconfirmed = list[Link]()
         lists = item in entries
         for link in links:
             outward = link.source == item
             other = link.target if outward else link.source
-            roles, listing = _ROLES.get(link.relation), other in entries
+            roles = _ROLES.get(link.relation)
+            listing = other in entries
             if not (roles or lists or listing) or not sees(other.repo):
                 continue
             record = records[link]
@@ -232,7 +240,8 @@ Node = TypeVar("Node", IssueId, RepoId)
 
 def reached(start: Node, onward: Callable[[Node], Iterable[Node]]) -> Iterator[Node]:
     """The items reachable from ``start``, breadth first, without ``start``."""
-    found, queue = {start}, [start]
+    found = {start}
+    queue = [start]
     for item in queue:
         for one in onward(item):
             if one not in found:

@@ -115,8 +115,10 @@ class Ranker:
         self._passed: dict[IssueId, tuple[int, _Way | None]] = {}
 
     def ranked(self, item: IssueId) -> Ranked:
-        state, frees = self._work.state, 0
-        priority, way = marked(item, state).marks.priority, None
+        state = self._work.state
+        frees = 0
+        priority = marked(item, state).marks.priority
+        way = None
         if item in state.links_of:
             for group in components((item,), self._later, self._numbered):
                 self._pass_on(group)
@@ -128,7 +130,8 @@ class Ranker:
         return Ranked(item, frees, path, plan, priority, state.items[item].created_at, idle)
 
     def _pass_on(self, group: list[IssueId]) -> None:
-        work, passed = self._work, self._passed
+        work = self._work
+        passed = self._passed
         later = {
             item: [passed[one] for one in self._later(item) if one in passed] for item in group
         }
@@ -180,7 +183,8 @@ def may_have(status: Status, items: Iterable[ItemSnapshot], work: Work) -> Itera
 
 
 def sort_out(items: Iterable[IssueId], work: Work) -> Sorted:
-    ranker, statuses = Ranker(work), {one: work.status(one) for one in items}
+    ranker = Ranker(work)
+    statuses = {one: work.status(one) for one in items}
     ready = [ranker.ranked(one) for one, status in statuses.items() if status is Status.READY]
     for one in ready:
         del statuses[one.item]

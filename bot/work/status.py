@@ -44,7 +44,8 @@ _ORDER = {why: nth for nth, why in enumerate(STATUS_OF)}
 
 def is_workable(item: IssueId, state: State) -> bool:
     """Whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
-    known, home = state.items.get(item), state.repositories.get(item.repo)
+    known = state.items.get(item)
+    home = state.repositories.get(item.repo)
     if known is None or home is None or home.installation is None or home.snapshot.archived:
         return False
     return known.kind is ItemKind.ISSUE and known.state is ItemState.OPEN
@@ -64,7 +65,8 @@ class Work(DependencyGraph):
         would_see: Callable[[RepoId], bool] = lambda _: True,
     ) -> None:
         super().__init__(state, sees)
-        self._now, self._would_see = now, would_see
+        self._now = now
+        self._would_see = would_see
         self.today = (now or state.recorded_at) // DAY
         self._standings: dict[IssueId, Standing] = {}
         self._joined: dict[tuple[IssueId, IssueId], bool] = {}
@@ -85,7 +87,8 @@ class Work(DependencyGraph):
     @cached_property
     def _in_reach(self) -> "Work":
         """The model as it would be with the lost repositories, by what was last known of them."""
-        sees, lost = self.sees, self._lost
+        sees = self.sees
+        lost = self._lost
         wider = self.state.with_out_of_reach()
         return Work(wider, lambda repo: repo in lost or sees(repo), self._now, self._would_see)
 
@@ -276,7 +279,8 @@ class Work(DependencyGraph):
             yield Reason(Why.IMPLEMENTATION_MERGED, pulls)
 
     def _under_way(self, item: IssueId) -> Iterator[Reason]:
-        state, linked = self.state, self.is_linked(item)
+        state = self.state
+        linked = self.is_linked(item)
         if state.items[item].kind is ItemKind.PULL_REQUEST:
             yield Reason(Why.OPEN_PULL)
         if (held := taken(item, state)) is not None:
@@ -300,7 +304,8 @@ class Work(DependencyGraph):
 
     def _hold_labels(self, item: IssueId) -> Iterator[str]:
         """The labels that put ``item`` on hold. The "blocked" label counts only if set by hand without a blocker."""
-        labels, home = marked(item, self.state).marks.labels, self.state.repositories[item.repo]
+        labels = marked(item, self.state).marks.labels
+        home = self.state.repositories[item.repo]
         if not labels:
             return
         if item.repo not in self._holds:
@@ -407,7 +412,8 @@ class Work(DependencyGraph):
 
     def _is_imposed(self, dependency: Dependency) -> bool:
         """Whether somebody other than the pull request's author states the dependency, outside the description."""
-        record, author = self.state.links[dependency.link], self.state.items[dependency.of].author
+        record = self.state.links[dependency.link]
+        author = self.state.items[dependency.of].author
         links = (
             record.declaration,
             *(one for one in record.weighty if one.origin != Origin(dependency.of)),
@@ -420,7 +426,8 @@ class Work(DependencyGraph):
         """
         if not (work := self.work_of(item)):
             return ()
-        parts, needed_by = self.parts(item), self.needed_by(item)
+        parts = self.parts(item)
+        needed_by = self.needed_by(item)
         peers = self.masters if item in self.masters else ()
         own = (one for one in work if one in parts or not (one in needed_by or one in peers))
         return tuple(sorted(filter(self.is_open, {*map(self.original, own)} - {item})))
@@ -436,7 +443,8 @@ class Work(DependencyGraph):
         """The open items whose :meth:`open_work` includes an open ``item``."""
         found = set[IssueId]()
         for one in self.stood_for(item):
-            parents, needs = self.parents(one), self.needs(one)
+            parents = self.parents(one)
+            needs = self.needs(one)
             peers = self.masters if one in self.masters else ()
             wholes = filter(self.is_open, self.wholes(one))
             found.update(up for up in wholes if up in parents or not (up in needs or up in peers))

@@ -108,7 +108,8 @@ def refusal(answer: Answer) -> EcosError:
         error = json.loads(body)["error"]
         code, text = (None, error) if isinstance(error, str) else (error["code"], error["message"])
     except (ValueError, LookupError, TypeError):
-        code, text = None, None
+        code = None
+        text = None
     if status >= 500 or status in (408, 429) or code == jsonrpc.UNAVAILABLE:
         return Outage(text or f"{url} answered {status}")
     if text is None and status != 413:

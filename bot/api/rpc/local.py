@@ -34,7 +34,8 @@ class LocalCaller(Caller):
 
 
 async def _read(http: h11.Connection, reader: asyncio.StreamReader) -> tuple[int, bytes]:
-    status, body = 0, bytearray()
+    status = 0
+    body = bytearray()
     while not isinstance(event := http.next_event(), h11.EndOfMessage):
         if event is h11.NEED_DATA:
             http.receive_data(await reader.read(1 << 16))

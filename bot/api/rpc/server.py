@@ -52,7 +52,9 @@ class Endpoint:
         self._caller = caller
 
     async def answer(self, request: Request) -> Response:
-        status, sent, upload = 200, None, Upload(request.receive)
+        status = 200
+        sent = None
+        upload = Upload(request.receive)
         try:
             seconds = _deadline(request) / 1000
             async with asyncio.timeout(seconds) as deadline:
@@ -74,7 +76,8 @@ class Endpoint:
             outcome = _error(jsonrpc.NOT_JSON, "the body is not JSON")
         except Refused as refused:
             await upload.discard()
-            status, outcome = refused.status, _error(jsonrpc.code_of(refused.status), str(refused))
+            status = refused.status
+            outcome = _error(jsonrpc.code_of(refused.status), str(refused))
         except TimeoutError:
             outcome = _error(jsonrpc.UNAVAILABLE, LATE)
         except Disconnected:

@@ -147,7 +147,8 @@ def _meant(subject: str, history: LedgerReader) -> Selection:
     for kind, anchor in (*ANCHORS.items(), (CommentKind.REVIEW_COMMENT, _AMONG_CHANGES)):
         words, _, number = subject.partition(anchor)
         if number.isdecimal():
-            item, comment = found.meant(words), comment_id(kind, int(number))
+            item = found.meant(words)
+            comment = comment_id(kind, int(number))
             name = f"{spelled(comment)} of {say.item(item)}{audience.title(item)}"
             return at(name, Place(item.repo, item.number, comment))
     if "#" in subject or "://" in subject:

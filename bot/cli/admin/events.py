@@ -42,7 +42,8 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
         for name in ("types", "names")
     )
     form = options["form"] or ("cloudevents" if wants_json() else None)
-    wanted, group = types_named(types), options["group"]
+    wanted = types_named(types)
+    group = options["group"]
 
     def handle(event: Event) -> None:
         if not wanted or event.type in wanted:
@@ -61,7 +62,8 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
 
 async def _as_group(environment: Mapping[str, str], follower: Follower, group: str) -> None:
     check_name(group)
-    text, folder = texts_of(environment), data_dir(environment)
+    text = texts_of(environment)
+    folder = data_dir(environment)
     url = redis_url(text["ECOS_REDIS_URL"])
     if text["ECOS_TOKEN"]:
         raise Misconfigured("--group reads the whole bus and takes no ECOS_TOKEN: use --after")

@@ -151,7 +151,8 @@ def _kept(state: State) -> Iterator[Thing]:
 
 def _placed(thing: Thing, state: State) -> Thing | None:
     """``thing`` where it is after transfers; ``None`` if its issue was deleted."""
-    item, seen = thing.item, set()
+    item = thing.item
+    seen = set()
     while item in state.moved and item not in seen:
         seen.add(item)
         item = state.moved[item]

@@ -60,7 +60,8 @@ def status_command(environment: Mapping[str, str]) -> int:
 def add_command(environment: Mapping[str, str], member: str, folder: Path) -> None:
     """Make the files for a new member. It votes once it runs and has copied the log."""
     refuse_pbft(environment)
-    seat, files = seat_of(member), GroupFolder(folder)
+    seat = seat_of(member)
+    files = GroupFolder(folder)
     status = add(environment, files, seat)
     show_result(status, [f"{seat.name} is added. {_tolerance(status)}"])
     show(how_to_start(files, seat))

@@ -87,8 +87,11 @@ def init_command(
     With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the ledger. See
     docs/machines.md#pbft.
     """
-    seats, etcd, files = [*map(seat_of, members)], etcd_of(options), GroupFolder(folder)
-    data, pbft = data_dir(environment), algorithm_of(options) == "pbft"
+    seats = [*map(seat_of, members)]
+    etcd = etcd_of(options)
+    files = GroupFolder(folder)
+    data = data_dir(environment)
+    pbft = algorithm_of(options) == "pbft"
     if pbft != (options["executor"] is not None):
         raise click.UsageError("--consensus-algorithm pbft and --executor HOST:PORT go together.")
     if pbft:
@@ -179,7 +182,8 @@ def seat_of(text: str) -> Seat:
     given, sign, rest = text.partition("=")
     if not sign:
         raise Misconfigured(f"{quoted(text)} is no member: write {SEAT}, such as a=10.0.0.1:7000")
-    name, (address, *repositories) = member_name(given), rest.lower().split(",")
+    name = member_name(given)
+    (address, *repositories) = rest.lower().split(",")
     if host_and_port(address)[0] in ("0.0.0.0", "::"):  # noqa: S104 it is refused
         raise Misconfigured(f"others cannot connect to {address}: name the machine of {name}")
     for one in repositories:
@@ -201,7 +205,8 @@ def tolerance(members: int, *, etcd: bool) -> str:
 
 
 def how_to_start(files: GroupFolder, seat: Seat) -> str:
-    file, host = files.file(seat.name), host_and_port(seat.address)[0]
+    file = files.file(seat.name)
+    host = host_and_port(seat.address)[0]
     return (
         f"Copy {file} and {files.certificate(seat.name).name} to {host}, and start {seat.name} "
         f"with its own ECOS_DATA_DIR:\n  ecos serve --group {file.name}"
@@ -211,7 +216,8 @@ def how_to_start(files: GroupFolder, seat: Seat) -> str:
 def _pbft_steps(
     data: Path, files: GroupFolder, replicas: Sequence[Seat], *, copied: bool
 ) -> Iterator[str]:
-    file, copy = shlex.quote(str(files.file(EXECUTOR_NAME))), ledger_in(files.path)
+    file = shlex.quote(str(files.file(EXECUTOR_NAME)))
+    copy = ledger_in(files.path)
     yield f"The files of the group are in {files.path}. {advice.tolerance(len(replicas))}\n"
     yield f"Start the executor here, with the ledger in {data}:\n  ecos executor --group {file}"
     yield from (how_to_start(files, seat) for seat in replicas)

@@ -111,7 +111,8 @@ def leave_command(environment: Mapping[str, str], yes: bool) -> int:
     """
     ledger = Ledger(environment)
     ledger.look()
-    found, done = ledger.removable, False
+    found = ledger.removable
+    done = False
     try:
         show("\n".join(_preview(ledger)))
         if found or not ledger.stopped:
@@ -166,7 +167,9 @@ def _threads(things: Sequence[Thing]) -> Iterator[ThreadLeft]:
 
 def _wait(ledger: Ledger) -> bool:
     """Whether the bot has finished. Raises Outage if it stops."""
-    last, unchanged, looks = None, 0, 0
+    last = None
+    unchanged = 0
+    looks = 0
     while unchanged < STALLED:
         ledger.look()
         now = ledger.pending, len(ledger.removable)
@@ -176,7 +179,8 @@ def _wait(ledger: Ledger) -> bool:
             return True
         if looks % PROGRESS == 0 and ledger.removable:
             show(f"{len(ledger.removable)} to go", err=True)
-        last, looks = now, looks + 1
+        last = now
+        looks = looks + 1
         ready(ledger.environment)
         time.sleep(PAUSE)
     return False

@@ -93,7 +93,8 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         _make_folder_of(target)
         saved, lost = _copy_all(history, companions, target)
     with LedgerReader(target) as copy:
-        tip, check = copy.tip(), copy.verify()
+        tip = copy.tip()
+        check = copy.verify()
     if owner is not None:
         show(f"The log of {owner} ends in term {tip.term} with entry {tip.index}.")
     show(_sentence(check))
@@ -153,7 +154,8 @@ def _copy_all(
 
     The ledger comes last, so that it knows every session and writer in the others.
     """
-    saved, lost = list[Companion](), list[str]()
+    saved = list[Companion]()
+    lost = list[str]()
     for companion in companions:
         if os.path.lexists(companion.source):
             try:
@@ -208,7 +210,9 @@ def _compare_states(history: LedgerReader) -> bool | None:
     ``None``: there is no snapshot of this version.
     """
     kept = history.latest_snapshot(FOLD_VERSION)
-    state, end, there = State(), history.head().index, None
+    state = State()
+    end = history.head().index
+    there = None
     for committed in history.read(limit=end):
         state = evolve(state, committed)
         if kept is not None and state.applied == kept.index:

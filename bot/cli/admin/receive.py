@@ -68,7 +68,8 @@ def receive_command(environment: Environment, /, **given: Any) -> int:
     actions and texts, and changes nothing anywhere.
     """
     options = Options(**given | {"event": str(given["event"]).strip().lower()})
-    delivery, body = options.delivery or str(uuid.uuid4()), _payload(options.payload)
+    delivery = options.delivery or str(uuid.uuid4())
+    body = _payload(options.payload)
     if options.offline and not options.dry_run:
         raise click.UsageError("--offline goes with --dry-run: only that can do without GitHub")
     if options.dry_run:
@@ -197,7 +198,8 @@ def _document(decided: Decided, audience: Audience, notes: list[str], ask: Ask) 
 
 
 def _lines(inbound: Inbound, decided: Decided, audience: Audience, ask: Ask) -> Iterator[str]:
-    say, texts = Sentences(audience), dict(says(decided, audience))
+    say = Sentences(audience)
+    texts = dict(says(decided, audience))
     yield f"received: {say.received(inbound)}"
     if not isinstance(ask, OfflineGitHub):
         yield from (f"GitHub said: {line}" for line in say.asked(decided.observed, inbound))

@@ -113,7 +113,8 @@ async def _serve(settings: Settings, shared: Shared | None) -> None:
 @asynccontextmanager
 async def start_bot(settings: Settings, shared: Shared | None = None) -> AsyncIterator[Running]:
     """Run the bot until the block ends. An outage that ends it after its start becomes BrokenInvariant."""
-    started, adapters = False, Adapters(dashboard=shared.dashboard if shared else None)
+    started = False
+    adapters = Adapters(dashboard=shared.dashboard if shared else None)
     try:
         async with running(settings, adapters=adapters, shared=shared) as replica:
             started = True

@@ -23,7 +23,8 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.files import replace_file
 from bot.system.small_files import read_bytes
 
-START, END = "<!-- ecos:start -->", "<!-- ecos:end -->"
+START = "<!-- ecos:start -->"
+END = "<!-- ecos:end -->"
 SECTION = f"""{START}
 ## Work on issues
 
@@ -98,8 +99,10 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
 
     Writes its MCP configuration with the address in ECOS_URL, and a section in AGENTS.md. No token is written.
     """
-    settings, override = _configuration(client, _url(environment)), Path("AGENTS.override.md")
-    edits, step = [Edit(Path("AGENTS.md"), _with_section)], NEXT_STEP[client]
+    settings = _configuration(client, _url(environment))
+    override = Path("AGENTS.override.md")
+    edits = [Edit(Path("AGENTS.md"), _with_section)]
+    step = NEXT_STEP[client]
     if client == "cline":
         step += f"\n\n{settings.change('').rstrip()}"
     else:
@@ -109,7 +112,8 @@ def setup_command(environment: Mapping[str, str], client: str) -> None:
         edits.append(Edit(Path(name), partial(_with_import, line)))
     if client == "codex" and override.exists():  # Codex then reads no AGENTS.md
         edits.append(Edit(override, _with_section))
-    refusals, files = [], {}
+    refusals = []
+    files = {}
     for edit in edits:
         try:
             files[edit.path] = "written" if _apply(edit) else "up to date"
@@ -257,12 +261,15 @@ def _added(text: str, keys: tuple[str, ...], more: Any) -> str:
     """
     plain = _blanked(text)
     first = re.search(r'^([ \t]+)"', text, re.MULTILINE)
-    step, at, margin = first[1] if first else "  ", plain.index("{"), ""
+    step = first[1] if first else "  "
+    at = plain.index("{")
+    margin = ""
     for key in keys:
         if (start := _starts(plain, at).get(key)) is None:
             more = {key: more}
         else:
-            at, margin = start, margin + step
+            at = start
+            margin = margin + step
     new = json.dumps(more, indent=step)
     if plain[at] != new[0]:
         raise ValueError(f'its "{keys[-1]}" does not begin with {new[0]}')
@@ -273,7 +280,8 @@ def _added(text: str, keys: tuple[str, ...], more: Any) -> str:
 
 def _starts(plain: str, at: int) -> dict[str, int]:
     """Where the value of each member begins, in the object that begins ``at``."""
-    starts, end = {}, json.JSONDecoder().raw_decode(plain, at)[1]
+    starts = {}
+    end = json.JSONDecoder().raw_decode(plain, at)[1]
     while member := re.compile(rf"({_STRING})\s*:\s*").search(plain, at, end):
         starts[json.loads(member[1])] = member.end()
         _, at = json.JSONDecoder().raw_decode(plain, member.end())

@@ -26,7 +26,8 @@ from bot.features.claims.teams.model import (
 )
 from bot.features.claims.teams.operations import ASSIGN, FORM
 
-ROWS, TITLE = 10, 50
+ROWS = 10
+TITLE = 50
 """Items that are listed for each reason, and characters of a title."""
 Part = str | list[tuple[str, ...]]
 """A line, or a table with its head."""
@@ -129,7 +130,8 @@ def _print(
 
 
 def _team(team: JsonObject, work: str) -> Iterator[Part]:
-    members, weights = team["members"], team["weights"]
+    members = team["members"]
+    weights = team["weights"]
     if not members:
         yield f"No team for {work}: nobody has rights, a skill and capacity for any."
         yield "`ecos crewai --assign-tasks` gives the reason for each."
@@ -189,7 +191,8 @@ def _assignment(result: JsonObject, work: str) -> Iterator[Part]:
             yield from (f"  {line}" for line in columns([*map(_item, left[:ROWS])]))
             if left[ROWS:]:
                 yield f"  … and {len(left[ROWS:]):,} more (--json)"
-    new, withdrawn = counted(result["new_offers"], "offer"), result["withdrawn_offers"]
+    new = counted(result["new_offers"], "offer")
+    withdrawn = result["withdrawn_offers"]
     if not (result["new_offers"] or withdrawn):
         yield (
             "\nThese are offered already: --apply only renews them."
@@ -245,7 +248,8 @@ def _run(environment: Mapping[str, str], /, **given: Any) -> None:
     chosen = [one for one in MODES if given[one.flag.removeprefix("--").replace("-", "_")]]
     if len(chosen) != 1:
         raise click.UsageError(f"Give one of {', '.join(one.flag for one in MODES)}.")
-    mode, source = chosen[0], click.get_current_context().get_parameter_source
+    mode = chosen[0]
+    source = click.get_current_context().get_parameter_source
     for other in MODES:
         for option in other.options if other is not mode else ():
             if source(str(option.name)) is ParameterSource.COMMANDLINE:

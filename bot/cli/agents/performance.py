@@ -46,11 +46,13 @@ def monitor(
     metrics: str,
     since: str | None,
 ) -> None:
-    figures, start = figures_named(metrics), Instant(0) if since is None else read_since(since)
+    figures = figures_named(metrics)
+    start = Instant(0) if since is None else read_since(since)
     with opened_ledger(environment) as history, resting_collector():
         samples = Samples(history.read(limit=history.head().index), start)
         plan = None if issue is None else _plan(issue, Opened(history, samples.state))
-    state, found = samples.state, report(samples, figures, plan)
+    state = samples.state
+    found = report(samples, figures, plan)
     result = {
         "since": samples.since,
         "until": state.recorded_at,

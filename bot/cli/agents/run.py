@@ -47,7 +47,9 @@ NO_SANDBOX = (
     "see docs/profiles.md#wrap-the-agent"
 )
 STOPPING = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
-FINE, FAILED, INTERRUPTED = 0, 1, 130
+FINE = 0
+FAILED = 1
+INTERRUPTED = 130
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -75,7 +77,8 @@ class RunGroup(click.Group):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         if args and args[0] in self.commands:
             return super().parse_args(ctx, ["", *args])
-        ctx.allow_interspersed_args, ctx.allow_extra_args = True, False
+        ctx.allow_interspersed_args = True
+        ctx.allow_extra_args = False
         return super().parse_args(ctx, args)
 
 
@@ -158,7 +161,8 @@ async def _parts(
     settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
     refuse_redirect(settings, terminal.environment)
     auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
-    api, folder = settings.github_api_url, folder_of(environment, options.folder)
+    api = settings.github_api_url
+    folder = folder_of(environment, options.folder)
     if not options.dry_run:
         with suppress(OSError):  # taking a name in the folder reports it
             folder = folder.create()
@@ -252,7 +256,8 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
 
 async def _until_stopped(runner: Runner) -> bool:
     """Whether a signal ended it."""
-    running, stopped = asyncio.create_task(runner.run()), False
+    running = asyncio.create_task(runner.run())
+    stopped = False
 
     def stop() -> None:
         nonlocal stopped
@@ -291,7 +296,8 @@ async def _planned(parts: Parts, job: runs.Job, context: Entry) -> dict[str, Any
     quiet = replace(parts, report=lambda _: None)  # With --json, the output is one object.
     siblings = await Siblings(quiet, job.repository).list_names([job.number])
     folders = tuple(workspace.path.with_name(name) for name in siblings)
-    launch, profile = replace(parts.launch(job, workspace), siblings=folders), parts.profile
+    launch = replace(parts.launch(job, workspace), siblings=folders)
+    profile = parts.profile
     return {
         "item": job.item,
         "title": job.title,

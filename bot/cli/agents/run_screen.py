@@ -85,7 +85,8 @@ def table_of(runner: Runner) -> Table:
 
 
 def _row(attempt: Attempt) -> tuple[str, ...]:
-    job, (minutes, seconds) = attempt.job, divmod(int(time.monotonic() - attempt.began), 60)
+    job = attempt.job
+    (minutes, seconds) = divmod(int(time.monotonic() - attempt.began), 60)
     return (
         job.item.partition("/")[2],
         f"{job.attempt} (repair)" if job.turn else str(job.attempt),

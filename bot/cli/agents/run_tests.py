@@ -30,7 +30,8 @@ def tests_command(
 
     It runs only once you accept it, and only where the profile has no other.
     """
-    accepted, file = load_accepted(environment), locate_accepted(environment)
+    accepted = load_accepted(environment)
+    file = locate_accepted(environment)
     names = [*dict.fromkeys(_read_name(word.casefold()) for word in repositories)]
     for name in names:
         if str(name) in accepted:

@@ -26,7 +26,8 @@ from bot.state.feature_tables.sessions import instant_in
 Given = dict[str, Any]
 """The options that were typed, by their names without the two dashes."""
 
-CREATE, RESTORE = "create-distributed", "restore-from-events"
+CREATE = "create-distributed"
+RESTORE = "restore-from-events"
 KINDS = tuple(kind.value for kind in NoteKind)
 ACTIONS = (CREATE, "join", *KINDS, "show", "list", "close", "erase", RESTORE)
 VERBS = {one.partition("-")[0]: one for one in ACTIONS}
@@ -188,7 +189,8 @@ def _action(given: Given) -> str:
 
 def _explained(environment: Mapping[str, str], given: Given) -> JsonObject:
     """With the open sessions, if a bot runs."""
-    strategy, issue = given["sync-strategy"], given.get("session", "")
+    strategy = given["sync-strategy"]
+    issue = given.get("session", "")
     replicas = f" --replicas {given['replicas']}" if "replicas" in given else ""
     message = (
         f"{strategy}: {_MEANINGS[strategy]}.\n"
@@ -213,7 +215,8 @@ def _run(environment: Mapping[str, str], action: str, given: Given) -> JsonObjec
     if action == "list":
         return call(environment, operations.LIST, item=name)
     if action == CREATE:
-        strategy, replicas = given.get("sync-strategy"), given.get("replicas")
+        strategy = given.get("sync-strategy")
+        replicas = given.get("replicas")
         name = name or _default_issue(environment)
         return call(
             environment, operations.CREATE, item=name, sync_strategy=strategy, replicas=replicas

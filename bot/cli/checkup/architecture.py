@@ -63,10 +63,13 @@ class Described:
 def describe(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> Described:
     """``folder``: with the files of a group. Raises Misconfigured."""
     environment = {**environment, **_UNUSED}
-    text, data, report = texts_of(environment), data_dir(environment), bot_report(environment)
+    text = texts_of(environment)
+    data = data_dir(environment)
+    report = bot_report(environment)
     policy = text["ECOS_ECOSYSTEM"]
     with opened_or_empty(environment) as found:
-        state, ledger = found.state, found.state.applied > 0
+        state = found.state
+        ledger = found.state.applied > 0
         owner = found.history.meta("group") if isinstance(found.history, LedgerReader) else None
         roster = Roster(str(owner).split()[-1], found.history) if owner else None
         tokens = _tokens(found.history, data)

@@ -16,7 +16,8 @@ from bot.state.feature_tables.spent import spent_today
 from bot.state.model import State
 from bot.vocabulary import Instant
 
-OLDEST, TOO_NEW = (1, 15, 30), (1, 16)
+OLDEST = (1, 15, 30)
+TOO_NEW = (1, 16)
 """Versions of CrewAI that crews work with: from the first, and below the second; as in ``pyproject.toml``."""
 TIMEOUT = 30.0
 """Seconds for an interpreter to start and to report what is installed."""
@@ -73,14 +74,16 @@ def _interpreter(python: Path) -> Finding:
 
 
 def _model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
-    model, about = settings.model, "crews, model"
+    model = settings.model
+    about = "crews, model"
     if model.name == EXTRACTIVE:
         yield ok(about, "extractive: no model is asked, words are compared")
         return
     if model.replay:
         yield ok(about, f"not used: answers are replayed from {model.replay}")
         return
-    name, key = model.name + (f" at {model.address}" if model.base_url else ""), _key(model)
+    name = model.name + (f" at {model.address}" if model.base_url else "")
+    key = _key(model)
     if may_ask and key.verdict is not Status.WARN:
         yield asked(settings, about, name)
     else:
@@ -89,7 +92,8 @@ def _model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Finding]:
 
 
 def _key(model: Model) -> Finding:
-    about, provider = "crews, key", model.name.partition("/")[0].upper().replace("-", "_")
+    about = "crews, key"
+    provider = model.name.partition("/")[0].upper().replace("-", "_")
     if model.key:
         return ok(about, "set")
     if model.base_url or provider in _LOCAL:

@@ -68,7 +68,8 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
     If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
     """
     terminal.use_installation("doctor")
-    environment, fault = terminal.environment, None
+    environment = terminal.environment
+    fault = None
     try:
         environment = terminal.settings()
     except Misconfigured as error:
@@ -121,15 +122,18 @@ def _findings(
         if fault
         else machine.settings(environment, running, keyless=keyless, unused=way.unused)
     )
-    ask, app = cache(partial(_ask, environment)), None
+    ask = cache(partial(_ask, environment))
+    app = None
     with suppress(Outage, UserMistake):  # `_github` says why
         app = registered(ask, keyless=keyless) if asks and not way.token else None
     yield from dashboard(environment, app)
-    state, grouped = None, False
+    state = None
+    grouped = False
     file = environment.get("ECOS_ECOSYSTEM", "").strip()
     try:
         with opened_ledger(environment) as history:
-            state, grouped = recover(history), history.meta("group") is not None and not member
+            state = recover(history)
+            grouped = history.meta("group") is not None and not member
             yield from machine.ledger(history, state)
             yield from _service(state, report, app)
             yield from _report(state, history, report, running=running)

@@ -22,7 +22,8 @@ from bot.state.views import parked
 from bot.system.private_files import how_to_hide, how_to_hide_key, is_exposed
 
 MB = 1_000_000
-FULL, LOW = 10 * MB, 500 * MB
+FULL = 10 * MB
+LOW = 500 * MB
 """With less free space the next writes fail; with less than the second, they soon may."""
 _SOUND = {"ECOS_APP_ID": "1", KEY: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid settings, to test one variable at a time."""
@@ -85,7 +86,8 @@ def replica(environment: Mapping[str, str]) -> Iterator[Finding]:
 
 
 def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
-    head, verdict = history.head(), history.verify()
+    head = history.head()
+    verdict = history.verify()
     if not verdict.holds:
         yield wrong(
             "log",
@@ -113,7 +115,8 @@ def disk(environment: Mapping[str, str]) -> Finding:
     path = ledger_to_read(data_dir(environment)).absolute()
     there = next(filter(os.path.exists, (path, *path.parents)))
     try:
-        free, taken = shutil.disk_usage(there).free, path.stat().st_size if there == path else 0
+        free = shutil.disk_usage(there).free
+        taken = path.stat().st_size if there == path else 0
     except OSError as error:
         return warn("disk", f"cannot be checked: {there}: {error.strerror}")
     words = f"{free // MB:,} MB free for {path.parent}, where the ledger takes {taken // MB:,} MB"

@@ -56,10 +56,8 @@ def asked(settings: CrewSettings, about: str, name: str) -> Finding:
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
         step = runner.run(_first_step(replace(settings, model=model, background=False)))
     if isinstance(step, Finished):
-        why, error = (
-            why_failed(step.fault or CrewFault.UNANSWERED),
-            str(step.trouble).removeprefix("matching: "),
-        )
+        why = why_failed(step.fault or CrewFault.UNANSWERED)
+        error = str(step.trouble).removeprefix("matching: ")
         return warn(about, f"{name} failed a small question: {why}. The error: {error}")
     took = f"in {step.spent.millis / 1000:.1f} s"
     if matched(step.answer) != {_RIGHT}:
@@ -71,7 +69,8 @@ def asked(settings: CrewSettings, about: str, name: str) -> Finding:
 
 async def _first_step(settings: CrewSettings) -> Step | Finished:
     """The matcher's answer, or why there is none. The run is stopped before the reviewer's call."""
-    pool, steps = CrewPool(settings), list[Step]()
+    pool = CrewPool(settings)
+    steps = list[Step]()
 
     def stepped(step: Step) -> None:
         steps.append(step)

@@ -21,7 +21,8 @@ def policy(
     state: State, file: str, *, running: bool, grouped: bool = False, app: Registered | None = None
 ) -> Iterator[Finding]:
     """``file``: its path, if there is one. ``app``: what GitHub said of it, if it was asked."""
-    current, now = state.policy, None
+    current = state.policy
+    now = None
     try:
         now = read_policy(Path(file)) if file else None
         if now is not None:

@@ -52,7 +52,8 @@ def way_of(environment: Mapping[str, str], report: Mapping[str, Any]) -> Way:
         if yes_or_no("ECOS_POLL", text["ECOS_POLL"]):
             return Way(polls=True, token=not app)
         with opened_ledger(environment) as history:
-            state, marks = recover(history), history.by_key(MARK)
+            state = recover(history)
+            marks = history.by_key(MARK)
             if marks and marks[-1].entry.term == state.term:
                 return Way(polls=True, token=not app and (has_token(state, {}) or not state.app))
     return Way()

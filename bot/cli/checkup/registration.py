@@ -133,7 +133,8 @@ def _hook(answer: GitHubAnswer) -> Iterator[Finding]:
     except Outage as outage:
         yield warn("webhook", f"cannot be checked: {outage}")
         return
-    url, kind = hook.get("url"), hook.get("content_type")
+    url = hook.get("url")
+    kind = hook.get("content_type")
     if not url:
         yield wrong(
             "webhook", "has no address: give https://your.host/webhooks in the App's settings"

@@ -51,7 +51,8 @@ def clock(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
     report = bot_state.get("clock")
     if not report or not report["ahead"]:
         return
-    machine, own = when(report["now"] + report["ahead"]), when(report["now"])
+    machine = when(report["now"] + report["ahead"])
+    own = when(report["now"])
     times = f"the machine's clock says {machine}, and ecos goes by {own}"
     if report["refuted"]:
         yield wrong("time", f"{times}, since GitHub disagrees: set the machine's clock")
@@ -96,7 +97,8 @@ def before_start(environment: Mapping[str, str]) -> Iterator[Finding]:
     async def connect(url: str | None) -> None:
         await (await open_bus(url, folder)).close()
 
-    folder, url = data_dir(environment), None
+    folder = data_dir(environment)
+    url = None
     with suppress(Misconfigured):
         url = redis_url(texts_of(environment)["ECOS_REDIS_URL"])
     try:

@@ -107,7 +107,8 @@ class DryRun:
         if situation is None:
             raise BrokenInvariant("the state moved during a rehearsal, and nobody else holds it")
         found = decide(inbound, situation)
-        based_on, policy = reads(self.state, gathered.wanted), self.state.policy_hash
+        based_on = reads(self.state, gathered.wanted)
+        policy = self.state.policy_hash
         decided = Decided(
             cause, based_on, observed, policy, RULES_VERSION, found.facts, found.actions
         )

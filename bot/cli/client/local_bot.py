@@ -30,7 +30,8 @@ def _advice(environment: Mapping[str, str]) -> str:
     from bot.cli.client.ledger import is_scanned, pbft_member  # noqa: PLC0415 only this error needs the ledger
     from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
 
-    folder, installation = data_dir(environment), find_installation(environment)
+    folder = data_dir(environment)
+    installation = find_installation(environment)
     if installation == folder.resolve():
         return "start it with `ecos up`, or with `ecos serve`"
     if local_group_in(folder).exists():

@@ -146,7 +146,8 @@ def _announce(stack: ExitStack, folder: Path, demo: Demo) -> Callable[[], object
         with suppress(OSError):
             if not _is_locked(old):
                 _remove(old)
-    path, text = folder / f"{time.time_ns()}-{os.getpid()}.json", json.dumps(demo._asdict())
+    path = folder / f"{time.time_ns()}-{os.getpid()}.json"
+    text = json.dumps(demo._asdict())
     stack.callback(_remove, path)
     stack.enter_context(closing(FileLock(_lock_of(path))))
     write_private(path, text)

@@ -36,7 +36,8 @@ def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None
 
 def as_whom(polling: Mapping[str, Any]) -> str:
     """``polling``: that part of the running bot's report."""
-    writer, source = polling["writer"], polling["token"]
+    writer = polling["writer"]
+    source = polling["token"]
     if source is None:
         return f"as {writer or 'the App'}"
     return f"{f'as @{writer}' if writer else 'in your name'}, with the token from {source}"

@@ -66,7 +66,8 @@ def init_command(terminal: Terminal, /, **chosen: Any) -> None:
 def set_up(terminal: Terminal, options: Options) -> Outcome:
     """Scan, ask the questions, and write the policy and the settings. Raises Misconfigured, UserMistake and Outage."""
     environment = scan_environment(terminal)
-    selection, file = _read_selection(options), _file(options, terminal, environment)
+    selection = _read_selection(options)
+    file = _file(options, terminal, environment)
     reader = Reader.of(terminal, read_settings({**environment, POLICY: ""}, complete=False))
     reader = replace(reader, reads_collaborators=True)
     login = _login(reader, options)
@@ -192,7 +193,8 @@ def _masters(options: Options, plans: Plans) -> tuple[IssueRef, ...]:
 
 
 def _scanned(session: Session, plans: Plans) -> Iterator[str]:
-    count, repos = len(session.repos), {*session.repos}
+    count = len(session.repos)
+    repos = {*session.repos}
     items = sum(item.repo in repos for item in session.state.items)
     yield f"Read {items:,} issues and pull requests in {count} repositor{'y' if count == 1 else 'ies'}."
     reasons = Counter(map(_why_left_out, session.left_out))

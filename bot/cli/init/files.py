@@ -153,12 +153,14 @@ def _name_from(folder: Path, file: Path) -> str:
 
 def write(file: Path, answers: Answers, settings: Settings) -> None:
     """A link in the place of ``file`` is replaced, not followed. A full disk changes nothing. Raises Misconfigured."""
-    folder, fresh = settings.data_dir, file.with_name(f"{file.name}.{os.getpid()}.new")
+    folder = settings.data_dir
+    fresh = file.with_name(f"{file.name}.{os.getpid()}.new")
     saved = {"ECOS_ECOSYSTEM": _name_from(folder, file), "ECOS_POLL": "yes"}
     if settings.github_api_url != GITHUB_API:
         saved["ECOS_GITHUB_API_URL"] = settings.github_api_url
     make_folder(folder)
-    text, renewed = renewed_text(folder, saved), Path(f"{settings_in(folder)}.{os.getpid()}.new")
+    text = renewed_text(folder, saved)
+    renewed = Path(f"{settings_in(folder)}.{os.getpid()}.new")
     try:
         with ExitStack() as undo:
             with fresh.open("x", encoding="utf-8") as opened:

@@ -10,9 +10,11 @@ from bot.errors import UserMistake
 from bot.system.terminal import program_name
 from bot.vocabulary import IssueRef, ItemKind, RepoId
 
-LISTED, PROPOSED = 20, 5
+LISTED = 20
+PROPOSED = 5
 TITLE = 60
-NONE, ALL = "none", "all"
+NONE = "none"
+ALL = "all"
 _NUMBER = re.compile("[0-9]{1,9}")
 
 
@@ -20,7 +22,8 @@ class Plans:
     """``listed``: the open plans in ``repos``; first the ``proposed`` ones, then the newest."""
 
     def __init__(self, ledger: Opened, repos: Collection[RepoId]) -> None:
-        self._ledger, self._repos = ledger, repos
+        self._ledger = ledger
+        self._repos = repos
         plans = Report(ledger.audience(), repos).plans()
         self.listed = [plan for plan in plans if plan["state"] == "open"]
         self.listed.sort(key=lambda plan: not _is_promising(plan))
@@ -52,7 +55,8 @@ class Plans:
         return str(self.listed[place - 1]["item"])
 
     def _issue(self, words: str) -> IssueRef:
-        state, item = self._ledger.state, self._ledger.meant(words)
+        state = self._ledger.state
+        item = self._ledger.meant(words)
         ref = IssueRef(state.repositories[item.repo].snapshot.name, item.number)
         if item.repo not in self._repos:
             raise UserMistake(f"{ref.repo} is not among the selected repositories of the owners")

@@ -54,7 +54,8 @@ async def _find_writes(
                 call = changes.COMMENTS.call(scan_installation(repo.owner), repo.name)
                 answer = await github.send(call)
                 for comment in changes.COMMENTS.page(answer):
-                    text, author = text_in(comment.json), comment.json.get("user") or {}
+                    text = text_in(comment.json)
+                    author = comment.json.get("user") or {}
                     if text and text.seal and text.seal.intact and author.get("login") == login:
                         writes.append((instant(comment.read.updated_at), text.item))
         except Outage as outage:

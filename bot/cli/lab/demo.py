@@ -186,7 +186,8 @@ def _crews() -> CrewSettings | None:
 
 async def _show(programme: DemoOptions) -> int:
     """Print the addresses, load the showcase, and serve it until Ctrl-C."""
-    stop, story = stop_event(), read_story(programme.story)
+    stop = stop_event()
+    story = read_story(programme.story)
     with _folder(programme.keep) as folder:
         variant = Variant(dashboard=True, crews=programme.crews)
         async with demo_run(story, folder, programme.port, variant) as audience:
@@ -205,14 +206,17 @@ async def _show(programme: DemoOptions) -> int:
 
 async def _give(programme: DemoOptions) -> int:
     """Play and audit a story, and return the exit code. Raises UserMistake if the story is wrong."""
-    stop, story, began = stop_event(), read_story(programme.story), time.monotonic()
+    stop = stop_event()
+    story = read_story(programme.story)
+    began = time.monotonic()
     with _folder(programme.keep) as folder:
         peace = await _unless(stop, _calm(programme, story, folder / "calm"))
         if peace is None:
             return INTERRUPTED
         calm, amiss = peace
         sabotage = Sabotage(programme.sabotage) if programme.sabotage else None
-        scenes, chaos = tuple(as_written(story)), None
+        scenes = tuple(as_written(story))
+        chaos = None
         if programme.chaos is not None:
             scenes = tuple(in_haste(story))
             chaos = Chaos(programme.chaos, len(scenes))
@@ -249,7 +253,9 @@ async def _give(programme: DemoOptions) -> int:
 
 async def _run_agents(programme: DemoOptions) -> int:
     """Play and audit a story of ``ecos run``, and return the exit code."""
-    stop, story, began = stop_event(), read_story(programme.story), time.monotonic()
+    stop = stop_event()
+    story = read_story(programme.story)
+    began = time.monotonic()
     poll = programme.poll or (PollAs.TOKEN if programme.has_laptop else None)
     variant = Variant(dashboard=not programme.once, poll=poll, crews=programme.crews)
     with _folder(programme.keep) as folder, ExitStack() as stack:
@@ -357,13 +363,15 @@ async def _finish(audience: DemoRun) -> None:
 
 
 def _describe(scene: Scene) -> str:
-    first, more = scene[0], len(scene) - 1
+    first = scene[0]
+    more = len(scene) - 1
     return f"{first.by}: {first.verb} {first.subject}" + (f" and {more} more" if more else "")
 
 
 async def _unless(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:
     """The result of ``work``; ``None`` if ``stop`` was set first."""
-    working, stopping = asyncio.create_task(work), asyncio.create_task(stop.wait())
+    working = asyncio.create_task(work)
+    stopping = asyncio.create_task(stop.wait())
     await asyncio.wait({working, stopping}, return_when=asyncio.FIRST_COMPLETED)
     stopping.cancel()
     if working.done():

@@ -86,7 +86,8 @@ def write_settings(
     folder: Path, store: Store, dashboard: int, policy: yaml.Node | None, webhook: str | None
 ) -> None:
     """What ``ecos serve`` needs for the sandbox, and to listen at ``webhook``. ``policy`` is as the story has it."""
-    api, app = store.links.api, store.app
+    api = store.links.api
+    app = store.app
     papers = stand_ins_at(api.removesuffix("/api"))
     settings = {
         "ECOS_APP_ID": str(APP_ID),

@@ -35,7 +35,8 @@ class Replicas(click.IntRange):
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         size = int(click.INT.convert(value, param, ctx))
-        least, most = committee.SMALLEST, committee.LARGEST
+        least = committee.SMALLEST
+        most = committee.LARGEST
         if ctx and ctx.params.get("above") == PBFT and not least <= size <= most:
             self.fail(f"PBFT needs {least} to {most} replicas, not {size}.", param, ctx)
         return int(super().convert(size, param, ctx))

@@ -97,7 +97,8 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     They go to the data folder (ECOS_DATA_DIR), where `ecos serve` finds them. Without --url the App's webhook is off,
     and ecos asks GitHub for changes, so it needs no public address. The settings of `ecos init` stay.
     """
-    options, environment = Options(**chosen), terminal.settings()
+    options = Options(**chosen)
+    environment = terminal.settings()
     if options.github:
         environment = {**environment, "ECOS_GITHUB_API_URL": api_at(options.github)}
     settings = read_settings(environment, complete=False)
@@ -192,7 +193,8 @@ async def _register(
 
 def _further(new: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
     """Settings that do not come with the App. The policy's path is relative in the data folder, which may move."""
-    text, folder = environment.get("ECOS_ECOSYSTEM", "").strip(), data_dir(environment).absolute()
+    text = environment.get("ECOS_ECOSYSTEM", "").strip()
+    folder = data_dir(environment).absolute()
     policy = Path(text).absolute()
     policy = policy.relative_to(folder) if policy.is_relative_to(folder) else policy
     named = {"ECOS_ECOSYSTEM": str(policy)} if text else {}
@@ -223,7 +225,8 @@ def _listen(port: int) -> socket.socket:
 
 
 def _invite(site: Site, environment: Mapping[str, str]) -> None:
-    page, port = site.url + site.path, urlsplit(site.url).port
+    page = site.url + site.path
+    port = urlsplit(site.url).port
     for note in filter(None, (site.new.doubt, site.new.privacy)):
         show(f"{note}.\n")
     show(f"Open this page in your browser, and follow it to GitHub:\n\n    {page}\n")
@@ -271,7 +274,8 @@ def _read_lines(loop: asyncio.AbstractEventLoop, use: Any) -> bool:
 async def _paste(site: Site, line: str) -> None:
     """Take the address to which GitHub led the browser, or the code in it."""
     query = parse_qs(urlsplit(line).query)
-    code, state = query.get("code", [""])[0], query.get("state", [""])[0]
+    code = query.get("code", [""])[0]
+    state = query.get("state", [""])[0]
     try:
         if code:
             await site.returned(code, state)

@@ -67,7 +67,8 @@ class Site:
 
     async def returned(self, code: str, state: str) -> RegisteredApp:
         """The same as :meth:`take` for a code that came with a ``state``, which is accepted once."""
-        expected, self.state = self.state, token_urlsafe()
+        expected = self.state
+        self.state = token_urlsafe()
         if not compare_digest(state.encode(), expected.encode()):
             self.state = expected  # a stranger's request must not spoil the real one
             raise UserMistake("This answer does not belong to this set-up, or it was used before")

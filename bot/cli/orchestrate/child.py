@@ -27,7 +27,8 @@ LOOK_S = 0.25
 ANSWER_S = 3.0
 FROZEN = 20
 """Questions in a row without an answer, after which a member is killed."""
-FIRST_PAUSE_S, LONGEST_PAUSE_S = 0.5, 30.0
+FIRST_PAUSE_S = 0.5
+LONGEST_PAUSE_S = 30.0
 STABLE_S = 60.0
 """After a run this long, the pause before a restart is the first one again."""
 LOG_BYTES = 20_000_000
@@ -45,9 +46,11 @@ class Kept(ABC):
     def __init__(
         self, name: str, environment: Mapping[str, str], log: Path, say: Callable[[str], None]
     ) -> None:
-        self.name, self.environment = name, environment
+        self.name = name
+        self.environment = environment
         self.fault: str | None = None
-        self._log, self._say = log, say
+        self._log = log
+        self._say = say
         self._process: ChildProcess | None = None
 
     @property
@@ -129,10 +132,12 @@ class Child(Kept):
         data = data_dir(environment)
         local = LocalGroup(local_group_in(data))
         self.status: GroupStatus | None = None
-        self._folder, self._file = local.folder(name), local.files.file(name)
+        self._folder = local.folder(name)
+        self._file = local.files.file(name)
         own = {"ECOS_DATA_DIR": str(self._folder), "ECOS_HOST": LOOPBACK, "ECOS_PORT": "0"}
         super().__init__(name, {**environment, **own}, logs_in(data) / f"{name}.log", say)
-        self._shared, self._command = shared, command
+        self._shared = shared
+        self._command = command
 
     @property
     def up(self) -> bool:
@@ -167,7 +172,8 @@ class Child(Kept):
 
     async def _watch(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
         """A start may take any time: the ledger may be large."""
-        silent, announced = 0, False
+        silent = 0
+        announced = False
         while (code := process.returncode) is None:
             began = time.monotonic()
             self.status = await self.ask(client, "status")

@@ -88,19 +88,23 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
     """
     if WINDOWS:
         raise Misconfigured("`ecos orchestrate` needs Linux or macOS: use `ecos serve`, or WSL")
-    more, fewer = options.pop("add"), options.pop("remove")
+    more = options.pop("add")
+    fewer = options.pop("remove")
     if more or fewer:
         if len(more + fewer) > 1 or any(one is not None for one in options.values()):
             raise click.UsageError("--add and --remove take one name, and no other option.")
         _change(terminal.environment, member_name(*more, *fewer), adds=bool(more))
         return
     algorithm = algorithm_of(options)
-    names, etcd, sync = _names(options["agents"]), etcd_of(options), options["state_sync"]
+    names = _names(options["agents"])
+    etcd = etcd_of(options)
+    sync = options["state_sync"]
     if etcd and sync == "distributed":
         raise click.UsageError("--etcd goes with --state-sync etcd.")
     try:
         with asyncio.Runner() as runner, ExitStack() as stack:
-            environment, github = terminal.settings(), None
+            environment = terminal.settings()
+            github = None
             if demo := _demo(environment):
                 from bot.cli.orchestrate.simulated import simulated  # noqa: PLC0415 only this needs the lab
 
@@ -144,7 +148,8 @@ def _run(
             raise Misconfigured(finding.words)
         local = LocalGroup(local_group_in(data))
         if local.path.exists():
-            wanted, how = _continued(data, wanted), "continued"
+            wanted = _continued(data, wanted)
+            how = "continued"
         else:
             if wanted.pbft:
                 check_replicas(wanted.names)

@@ -130,7 +130,8 @@ def check_old(
 def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bool = False) -> int:
     """The group appears whole or not at all; only then is a ledger in ``data`` deleted. Returns its length."""
     names = [EXECUTOR_NAME, *names] if pbft else names
-    ledger, entries = ledger_in(data), 0
+    ledger = ledger_in(data)
+    entries = 0
     new = LocalGroup(local_group_in(data).with_suffix(".new"))
     refuse_emptied(data)
     with ExitStack() as stack:
@@ -145,7 +146,9 @@ def make(data: Path, names: Sequence[str], etcd: EtcdAddress | None, *, pbft: bo
         beside = _files(events_in(data), bus_in(data), sessions_in(data), tokens_in(data))
         for path in beside:
             shutil.copy(path, new.folder(names[0]))
-        first, seats, old = new.folder(names[0]), local_seats(names), ledger if entries else None
+        first = new.folder(names[0])
+        seats = local_seats(names)
+        old = ledger if entries else None
         if not pbft:
             init(first, new.files, seats, etcd, old)
         elif init_pbft(first, new.files, seats, old):

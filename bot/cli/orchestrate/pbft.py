@@ -51,7 +51,8 @@ class PbftSupervisor(Supervisor):
 
     async def _round(self) -> None:
         self._publish_address()
-        executor, size = self._children[EXECUTOR_NAME], len(self._replicas)
+        executor = self._children[EXECUTOR_NAME]
+        size = len(self._replicas)
         failed = [child for child in self._children.values() if child.fault]
         self._tell_faults(failed)
         if executor.fault:

@@ -43,7 +43,8 @@ def simulated(
     environment: Mapping[str, str], demo: Demo, runner: asyncio.Runner
 ) -> Iterator[Simulated]:
     """GitHub answers while ``runner`` runs. Of the demo, only its story is read."""
-    story, stack = read_story(Path(demo.story)), AsyncExitStack()
+    story = read_story(Path(demo.story))
+    stack = AsyncExitStack()
     with TemporaryDirectory(prefix="ecos-group-") as name:
         folder = Path(name)
         app = Identity(files.APP_ID, public_half(files.key(folder)), token_hex(20))

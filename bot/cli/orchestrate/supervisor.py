@@ -42,8 +42,10 @@ class Supervisor:
     def __init__(
         self, environment: Mapping[str, str], shared: Shared, wanted: Sequence[str], *, etcd: bool
     ) -> None:
-        self._environment, self._shared = environment, shared
-        self._wanted, self._etcd = wanted, etcd
+        self._environment = environment
+        self._shared = shared
+        self._wanted = wanted
+        self._etcd = etcd
         self._data = data_dir(environment)
         self._local = LocalGroup(local_group_in(self._data))
         self._children: dict[str, Child] = {}

@@ -31,7 +31,8 @@ _CUT = "title"
 """Such a column is cut at the end of the line; other long ones wrap."""
 _SHORT = 24
 """A column of at most so many characters never wraps."""
-_NARROWEST, _GAP = 10, 2
+_NARROWEST = 10
+_GAP = 2
 """Characters that a longer column keeps, and between two columns."""
 _UNDO_HINT = re.compile(r"(?<=To take it back, write )`/ecos ([^`]*)`")
 """It is shown as it is typed into a shell."""
@@ -77,7 +78,8 @@ def print_table(
         least += _GAP + (widest if fixed else _NARROWEST)
         table.add_column(name.upper(), no_wrap=fixed, overflow="fold")
         for one in column if name == _CUT or not wrap else ():
-            one.no_wrap, one.overflow = True, "ellipsis"
+            one.no_wrap = True
+            one.overflow = "ellipsis"
     for row in zip(*columns.values(), strict=True):
         table.add_row(*row)
     out = console()

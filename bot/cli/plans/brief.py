@@ -36,7 +36,8 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
     Each line begins with its rule. `ecos silence RULE ITEM for 14d` hides it. docs/plans.md explains the rules.
     """
     with opened(environment) as known:
-        audience, now = known.audience(), known.state.recorded_at
+        audience = known.audience()
+        now = known.state.recorded_at
         start = Instant(0) if since is None else read_since(since, now)
         if now and wall_clock() - now > DAY:
             show(f"As of {minute(now)}, when the log ends.", err=True)
@@ -74,7 +75,8 @@ def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, s
 
 
 def _build_data(entry: Entry, more: int, audience: Audience) -> dict[str, object]:
-    state, signal = audience.state, entry.signal
+    state = audience.state
+    signal = entry.signal
     return {
         "rule": entry.rule,
         "item": ref_of(state, entry.item) if entry.item else None,

@@ -35,7 +35,8 @@ class DraftProgress:
             draft = OPEN.of(ledger.state).get(self._name)
         if draft is None or draft == self._seen:
             return
-        self._seen, self.still_for = draft, 0
+        self._seen = draft
+        self.still_for = 0
         if draft.body is None and (activity := describe_activity(draft, Language.ENGLISH)):
             minutes, rest = divmod(round(time.monotonic() - self._began), 60)
             show(f"{minutes}:{rest:02}  {activity}", err=True)

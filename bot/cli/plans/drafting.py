@@ -43,7 +43,9 @@ from bot.text.escape import quoted
 from bot.text.section import section_in, without_sections
 from bot.vocabulary import Language
 
-TIMEOUT, POLL, UNTAKEN = 600, 0.25, 2
+TIMEOUT = 600
+POLL = 0.25
+UNTAKEN = 2
 """Seconds: without progress of a draft, between two looks, and until a job that no worker takes ends the waiting."""
 HOW_TO_TICK = "To tick or untick an issue, click its box in the proposal's comment on GitHub before you approve."
 
@@ -166,7 +168,8 @@ def _awaited(
 
     None if jobs for crews wait and none runs: a script may start its worker only after this command.
     """
-    own, idle = with_long_deadline({**environment, "ECOS_TOKEN": ""}), 0.0
+    own = with_long_deadline({**environment, "ECOS_TOKEN": ""})
+    idle = 0.0
     progress = DraftProgress(environment, draft)
     while progress.still_for < TIMEOUT:
         if report := _decision(environment, f"crew:{draft}:report"):
@@ -175,7 +178,8 @@ def _awaited(
         if needs_worker:
             jobs = as_operator(own, LIST_JOBS, Nothing())
             states = {job.state for job in jobs if job.queue == CREWS}
-            needs_worker, idle = JobState.RUNNING not in states, idle + POLL if states else 0
+            needs_worker = JobState.RUNNING not in states
+            idle = idle + POLL if states else 0
         if needs_worker and idle > UNTAKEN:
             return None
         time.sleep(POLL)

@@ -44,7 +44,8 @@ def graph_command(
     Without --out it prints a Mermaid flowchart, as it can be pasted into a comment.
     """
     with opened(environment, read_time(at) if at else None) as found:
-        center, audience = found.meant(item), found.audience()
+        center = found.meant(item)
+        audience = found.audience()
         if out is None:
             text = replies.reply((GraphShown(center),), audience)
         else:

@@ -12,7 +12,8 @@ _GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULT
 
 def show_draft(text: str) -> None:
     """Print the text of any draft."""
-    proposal, graph = comment.read(text), _GRAPH.search(text)
+    proposal = comment.read(text)
+    graph = _GRAPH.search(text)
     issues = (*proposal.issues, *proposal.unticked_issues)
     if graph is None or not issues:
         _show_part(text)

@@ -176,7 +176,8 @@ def _row(found: Opened, item: IssueId) -> ItemStatus:
 
 
 def _item_document(found: Opened, item: IssueId) -> Any:
-    row, audience = _row(found, item), found.audience()
+    row = _row(found, item)
+    audience = found.audience()
     done = progress(item, audience.work)
     work = (
         as_data(audience.work.standing(item), audience.short, words=audience.words)
@@ -189,7 +190,8 @@ def _item_document(found: Opened, item: IssueId) -> Any:
 
 def _show_item(found: Opened, item: IssueId, whole: bool) -> None:
     """Print the roll-up of a plan, then the status and links. Their proofs are left to ``ecos why``."""
-    row, audience = _row(found, item), found.audience()
+    row = _row(found, item)
+    audience = found.audience()
     is_plan = bool(row.seen) and (
         item in masters(found.state) or bool(progress(item, audience.work).pieces)
     )
@@ -225,7 +227,8 @@ def _with_words(document: Any, found: Opened) -> Any:
     match document:
         case {"repo": int(repo), "number": int(number), **rest} if not rest:
             item = IssueId(RepoId(repo), number)
-            seen, ref = found.state.items.get(item), ref_of(found.state, item)
+            seen = found.state.items.get(item)
+            ref = ref_of(found.state, item)
             title = None if seen is None else found.history.text(seen.title)
             return {**document, "ref": plain(ref), "title_words": title}
         case {"text": str(text), "start": int(start), "end": int(end)}:

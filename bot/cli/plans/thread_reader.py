@@ -128,7 +128,8 @@ class ThreadReader:
         """Read what decides whether ``item`` waits: blockers, parents and originals, at any depth."""
         self.rehearsal.decide("branches", LookDue(item), ())
         self._naming(item)
-        read, due = {item}, [*self._onward(item)]
+        read = {item}
+        due = [*self._onward(item)]
         most = len(due) + MOST_THREADS
         while due and len(read) <= most:
             one = due.pop(0)
@@ -205,7 +206,8 @@ class ThreadReader:
     def _look_up(self, home: RepositorySnapshot, words: str) -> None:
         """Look up the repositories that ``words`` may name, as far as they belong to the ecosystem."""
         state = self.rehearsal.state
-        aliases, names = settings_for(state, home).aliases, dict[RepoName, None]()
+        aliases = settings_for(state, home).aliases
+        names = dict[RepoName, None]()
         for owner, name in (*_NAMED.findall(words), *_BARE.findall(words)):
             short = () if owner else aliases
             meant = [row.repo for row in short if row.alias.casefold() == name.casefold()]

@@ -76,7 +76,8 @@ def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
         if lines := list(trace.at(item, found.history, say)):
             show("\n".join(lines))
     show("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
-    looked, repeated = 0, _earlier_beats((cause, received) for cause, received, _ in causes)
+    looked = 0
+    repeated = _earlier_beats((cause, received) for cause, received, _ in causes)
     for cause, received, decided in causes:
         if cause in repeated:
             continue

@@ -60,15 +60,18 @@ class PlanReader:
 
     async def read(self, refs: Sequence[IssueRef]) -> list[IssueId]:
         """Returns the items of ``refs``. Raises UserMistake if GitHub does not show one."""
-        scanner, plans = self._scanner, list[IssueId]()
-        scanner.around.fetches, scanner.github = False, self._send_once
+        scanner = self._scanner
+        plans = list[IssueId]()
+        scanner.around.fetches = False
+        scanner.github = self._send_once
         for ref in refs:
             if (item := await self._item(ref)) is None:
                 raise UserMistake(
                     f"GitHub shows no {ref}: check the number, and that the token may read issues there"
                 )
             plans.append(item)
-        read, due = set[IssueId](), {*plans}
+        read = set[IssueId]()
+        due = {*plans}
         while due:
             await scanner.run_all(
                 *(partial(self._thread, one, one in plans) for one in sorted(due))
@@ -110,8 +113,10 @@ class PlanReader:
         ref = ref_of(self._scanner.state, item)
         if ref is None or await self._item(ref) is None:
             return
-        found, entries = self._found[item], self._entries[item.repo]
-        work, home = entries.work, entries.work.home.snapshot
+        found = self._found[item]
+        entries = self._entries[item.repo]
+        work = entries.work
+        home = entries.work.home.snapshot
         comments = await listing.thread(work.ask, work.access, found)
         named = [
             *await self._named(home, [found.body or ""], plain=is_plan, plan=True),
@@ -136,7 +141,8 @@ class PlanReader:
 
     async def _comments(self, item: IssueId) -> None:
         entries = self._entries[item.repo]
-        work, found = entries.work, self._found[item]
+        work = entries.work
+        found = self._found[item]
         comments = await listing.thread(work.ask, work.access, found)
         async with self._logging:
             await entries.comments(comments)
@@ -151,7 +157,8 @@ class PlanReader:
         self, home: RepositorySnapshot, texts: list[str], *, plain: bool, plan: bool
     ) -> list[IssueRef]:
         """What ``texts`` link to; ``plain``: also what they only mention. ``plan``: also what they list."""
-        texts, scanner = [*filter(most_mentions, texts)], self._scanner
+        texts = [*filter(most_mentions, texts)]
+        scanner = self._scanner
         await scanner.prepare(home, texts)
         assert scanner.around.app is not None
         grammar = name_lookup.grammar_of(scanner.state, scanner.around.app, home)
@@ -178,7 +185,8 @@ class PlanReader:
         entries = await self._entries_of(ref.repo)
         if entries is None:
             return None
-        work, item = entries.work, IssueId(entries.work.repo, ref.number)
+        work = entries.work
+        item = IssueId(entries.work.repo, ref.number)
         async with self._locks[item]:
             if item not in self._asked:
                 if len(self._asked) >= MOST:
@@ -198,7 +206,8 @@ class PlanReader:
 
 async def _around(work: Import, item: ItemRead) -> list[ItemRead]:
     """The items that name ``item``, its parts and its blockers."""
-    ref, found = work.ref(item.number), list[ItemRead]()
+    ref = work.ref(item.number)
+    found = list[ItemRead]()
     with suppress(NotOffered):
         timeline = listing.timeline_call(work.access, ref)
         found += await listing.whole(work.ask, timeline, listing.read_references)

@@ -56,7 +56,8 @@ class _Deciding:
     """In the place of ``Leader``: it decides, and erases the texts of what was deleted."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
-        self._context, self._around = context, around
+        self._context = context
+        self._around = around
         self.opened: Callable[[], None] = lambda: None
         self.begun = asyncio.Event()
 
@@ -81,7 +82,8 @@ class _Ending:
     """GitHub for decisions. If it fails, the replica ends, and the next scan decides what is left."""
 
     def __init__(self, github: ReadOnly, context: Callable[[], Context]) -> None:
-        self._github, self._context = github, context
+        self._github = github
+        self._context = context
 
     async def send(self, call: Call) -> Outcome:
         try:

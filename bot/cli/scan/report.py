@@ -46,15 +46,19 @@ class Report:
     """``audience``: with the view of a scan. ``repos``: those that the report is about."""
 
     def __init__(self, audience: Audience, repos: Collection[RepoId]) -> None:
-        self._audience, self._state, self._repos = audience, audience.state, {*repos}
+        self._audience = audience
+        self._state = audience.state
+        self._repos = {*repos}
 
     def summary(self, served: Audience | None = None) -> Data:
         """Return plans, what needs a person, and blocked and ready work. ``served``: the view of the user's bot."""
-        state, repos = self._state, self._repos
+        state = self._state
+        repos = self._repos
         items = [one for one in state.items.values() if one.id.repo in repos]
         work = self._audience.work
         backlog = sort_out((one for one in open_items(work) if one.repo in repos), work)
-        ready, blocked = backlog.ready, sorted(backlog.having(Status.BLOCKED), key=self._newest)
+        ready = backlog.ready
+        blocked = sorted(backlog.having(Status.BLOCKED), key=self._newest)
         statements = (one for at, one in state.statements.items() if at.item.repo in repos)
         return {
             "repositories": sorted(str(state.repositories[one].snapshot.name) for one in repos),
@@ -105,7 +109,8 @@ class Report:
         return self._plan(item, activity) | {"work": work, "indirect": shown.indirect}
 
     def _list_plan_files(self) -> list[Data]:
-        repositories, pages = self._state.repositories, self._audience.pages
+        repositories = self._state.repositories
+        pages = self._audience.pages
         return [
             describe_file(repositories[repo].snapshot.name, path, pages)
             for repo, path in list_files(self._state, self._repos, self._audience.words)
@@ -154,7 +159,8 @@ class Report:
         )
 
     def _item(self, item: IssueId) -> Data:
-        known, name = self._state.items[item], self._state.repositories[item.repo].snapshot.name
+        known = self._state.items[item]
+        name = self._state.repositories[item.repo].snapshot.name
         path = "issues" if known.kind is ItemKind.ISSUE else "pull"
         return {
             "item": self._name(item),

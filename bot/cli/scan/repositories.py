@@ -91,7 +91,8 @@ class Repositories:
 
     async def _listed(self, owner: str, pages: int | None) -> list[Found]:
         """Only the list of the token's own account has its private repositories."""
-        send, name = self._github.send, reader.segment(owner)
+        send = self._github.send
+        name = reader.segment(owner)
         call = Call(_ANY, "GET", f"/orgs/{name}/repos", _PAGE)
         outcome = await send(call)
         if outcome.status == 404:

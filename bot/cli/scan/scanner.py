@@ -58,7 +58,9 @@ class Scanner:
     def __init__(
         self, context: Context, around: GatherDependencies, github: ReadOnly, found: Repositories
     ) -> None:
-        self.context, self.around, self.repositories = context, around, found
+        self.context = context
+        self.around = around
+        self.repositories = found
         self.github: Callable[[Call], Awaitable[Outcome]] = github.send
         self.refused: dict[RepoId, str] = {}
         self.steps = 0
@@ -165,7 +167,8 @@ class Scanner:
 
     async def read_files(self, repo: RepoId) -> None:
         """Its configuration files, if they may have changed. They say what names and words mean."""
-        work, scan = self.work(repo), SCANS.of(self.state).get(repo)
+        work = self.work(repo)
+        scan = SCANS.of(self.state).get(repo)
         if scan is not None and self._scanned[repo].pushed_at < scan.complete:
             return
         name = work.home.snapshot.name
@@ -190,7 +193,8 @@ class Scanner:
 
     async def end(self, entries: Entries, complete: Instant, plans: Iterable[int] = ()) -> None:
         """Log what was read of a repository, and whose titles an agent may be shown."""
-        repo, owner = entries.work.repo, entries.work.home.snapshot.owner
+        repo = entries.work.repo
+        owner = entries.work.home.snapshot.owner
         authors = {
             one.author
             for one in self.state.items.values()

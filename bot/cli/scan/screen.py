@@ -17,7 +17,9 @@ from bot.system.terminal import command_line, program_name, quote
 from bot.work.activity import Liveness
 
 Row = tuple[str | Text, ...]
-PLANS, BLOCKED, READY = 12, 3, 5
+PLANS = 12
+BLOCKED = 3
+READY = 5
 PLAN_FILES = 12
 BAR = 10
 FOLDED_NAMES = 3
@@ -110,7 +112,8 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     if not on_terminal():
         _print(partial(_roll_up, plan))
         return
-    out, work = console(), plan["work"]
+    out = console()
+    work = plan["work"]
     title = Text.assemble(_linked(plan), "  ", (_safe(plan["title"]), "bold"))
     out.print(title, no_wrap=not whole, overflow="ellipsis")
     out.print(Text.assemble(_progress(plan), "\n"))
@@ -169,7 +172,8 @@ def _roll_up(plan: Data, width: int | None) -> Iterator[Text]:
 
 
 def _lines(data: Data, width: int | None) -> Iterator[Text]:
-    counts, repos = data["counts"], data["repositories"]
+    counts = data["counts"]
+    repos = data["repositories"]
     where = ", ".join(repos) if len(repos) <= 3 else f"{len(repos)} repositories"
     yield Text.assemble(
         (where, "bold"),
@@ -245,7 +249,8 @@ def _plan(plan: Data, width: int | None) -> Iterator[Text]:
 
 
 def _progress(plan: Data) -> Text:
-    done, total = plan["done"], plan["total"]
+    done = plan["done"]
+    total = plan["total"]
     parts = [f"{done} of {total} done" if total else "no work is linked yet"]
     parts += [f"{plan[key]} {words}" for key, words in _GROUPS if plan[key]]
     if plan["criteria"]:
@@ -257,7 +262,8 @@ def _progress(plan: Data) -> Text:
 
 
 def _bar(plan: Data, words: str = "") -> Text:
-    done, total = plan["done"], plan["total"]
+    done = plan["done"]
+    total = plan["total"]
     filled = done * BAR // max(1, total)
     empty = "░" * (BAR - filled)
     return Text.assemble(("█" * filled, "green"), (empty, "dim"), f" {words or f'{done}/{total}'}")

@@ -48,7 +48,8 @@ class Session:
 
     async def run(self, targets: Sequence[Target], shown: Shown) -> None:
         """Raises UserMistake, Misconfigured, and Outage if nothing could be read."""
-        repositories, found = Repositories(self.github), dict[Target, list[Found]]()
+        repositories = Repositories(self.github)
+        found = dict[Target, list[Found]]()
         for target in sorted(targets, key=lambda one: one.repo is not None):
             found[target] = await repositories.of_target(target)
             if not found[target]:
@@ -81,7 +82,8 @@ class Session:
             finally:
                 reading.cancel()
                 await asyncio.gather(reading, return_exceptions=True)
-                self.state, self.refused = context.state, scanner.refused
+                self.state = context.state
+                self.refused = scanner.refused
 
     def _selected(self, owner: Target, listed: list[Found]) -> list[Found]:
         """Raises UserMistake if none is."""

@@ -59,7 +59,8 @@ def list_agent_issues(ledger: Opened) -> list[IssueId]:
 
 def describe_agent_issues(ledger: Opened) -> Iterator[str]:
     """Say which issues an agent would start."""
-    issues, audience = list_agent_issues(ledger), ledger.audience()
+    issues = list_agent_issues(ledger)
+    audience = ledger.audience()
     label = ledger.state.policy.agent_rules.label
     which = f"issues with the label {label}" if label else "all issues"
     if not issues:

@@ -13,9 +13,11 @@ from bot.vocabulary import RepoId
 
 LINES = 7
 """Of entries that appear together."""
-SHORTEST_PAUSE, LONGEST_PAUSE = 0.5, 60
+SHORTEST_PAUSE = 0.5
+LONGEST_PAUSE = 60
 """Seconds between two looks. An entry may also appear because time has passed."""
-REST, LONGEST_REST = 10, 10
+REST = 10
+LONGEST_REST = 10
 """A pause lasts this many times as long as the look before it, which reads every item; and at most these seconds."""
 
 
@@ -31,7 +33,9 @@ class NeedsPrinter:
     async def run(self) -> None:
         bot = self._bot
         while True:
-            state, began, ports = bot.state, time.monotonic(), bot.calls.ports
+            state = bot.state
+            began = time.monotonic()
+            ports = bot.calls.ports
             audience = Audience(state, ports.history.text, bot.settings.github_url, now=ports.now())
             self._read |= self._find_fresh()
             self._known, lines = await asyncio.to_thread(

@@ -89,7 +89,8 @@ def may_pass(error: BaseException) -> bool:
 
 def fault_of(error: BaseException) -> CrewFault:
     """Why a question had no answer. The drafts' macro ``why_failed`` says what to do about each."""
-    status, names = status_of(error), {type(one).__name__ for one in _causes(error)}
+    status = status_of(error)
+    names = {type(one).__name__ for one in _causes(error)}
     signs = {
         CrewFault.TOO_LONG: isinstance(error, TooLong),
         CrewFault.DENIED: status in (401, 403),

@@ -66,7 +66,8 @@ def _fitted(kind: Any, value: object) -> object:
         return [value] if value else []
     if not (is_dataclass(kind) and isinstance(value, dict)):
         return value
-    hints, fitted = get_type_hints(kind), {}
+    hints = get_type_hints(kind)
+    fitted = {}
     for field in fields(kind):
         if value.get(field.name) is None and field.default is not MISSING:
             fitted[field.name] = field.default

@@ -23,7 +23,8 @@ def excerpts(brief: Brief, lines: int) -> Iterator[Brief]:
     yield brief
     if not brief.theory:
         return
-    theory, work = brief.theory[:lines], brief.work
+    theory = brief.theory[:lines]
+    work = brief.work
     wanted = [{*_WORD.findall(one.words)[:_FIRST]} for one in theory]
     opening, *sections = _HEADING.split(brief.text)
     rows = ((one, [{*_WORD.findall(row)} for row in one.splitlines()]) for one in sections)
@@ -33,4 +34,5 @@ def excerpts(brief: Brief, lines: int) -> Iterator[Brief]:
         yield replace(brief, theory=theory, work=work, text=text)
         if len(text) <= SHORTEST and not work:
             return
-        text, work = text[: max(SHORTEST, len(text) // 2)], work[: len(work) // 2]
+        text = text[: max(SHORTEST, len(text) // 2)]
+        work = work[: len(work) // 2]

@@ -236,7 +236,8 @@ class _Split:
     def _research(self) -> Proposal:
         offered = (name for name in _ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS)
         tools = [_tool(lookup, self.look_up) for lookup in offered]
-        order, tried = _PROMPTS["research"].format(rounds=ROUNDS), self.shown
+        order = _PROMPTS["research"].format(rounds=ROUNDS)
+        tried = self.shown
         try:
             text = self._run(Part.PLANNER, self._description(Part.PLANNER, order, {}, ()), tools)
         except Exception:

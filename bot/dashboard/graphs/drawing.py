@@ -11,9 +11,12 @@ from bot.dashboard.page import Data
 from bot.vocabulary import IssueId, RepoId
 
 NODES = 60
-CARD, LINE = Size(232, 52, 56), Size(132, 32, 44)
+CARD = Size(232, 52, 56)
+LINE = Size(132, 32, 44)
 """The node of an item, and that of a repository."""
-NAME, TITLE, REPOSITORY = 23, 31, 17
+NAME = 23
+TITLE = 31
+REPOSITORY = 17
 """Narrow characters that fit into the two lines of a card, and into a repository's node."""
 _NOT_XML = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 

@@ -30,7 +30,8 @@ Wait = tuple[IssueId, IssueId]
 
 class Map:
     def __init__(self, viewer: Viewer) -> None:
-        self._viewer, self._state = viewer, viewer.audience.state
+        self._viewer = viewer
+        self._state = viewer.audience.state
         self._work = work = viewer.audience.work
         self._plans = [*filter(work.is_open, dict.fromkeys(masters_in_order(self._state)))]
         self._waits = [
@@ -90,7 +91,8 @@ class Map:
         return {one for one in found if one in work.masters}
 
     def _between_plans(self) -> Edges[IssueId]:
-        counts, masters = Counter[Wait](), self._work.masters
+        counts = Counter[Wait]()
+        masters = self._work.masters
         for wait in self._waits:
             first, then = ({one} if one in masters else self._above(one) for one in wait)
             counts.update((a, b) for a in first - then for b in then - first)
@@ -110,7 +112,8 @@ class Map:
         others = [one for one in plans if one not in drawn and one != chosen]
 
         def node(item: IssueId) -> Data:
-            row, faint = self._plan(item), chosen is None and item not in wanted
+            row = self._plan(item)
+            faint = chosen is None and item not in wanted
             opened = {"url": row["path"]} if item == chosen else {}
             return (
                 row | item_texts(row["item"]) | opened | {"chosen": item == chosen, "faint": faint}
@@ -126,7 +129,8 @@ class Map:
     ) -> Data:
         """Those of ``waits`` and ``repos`` that are not drawn are listed, each with its number of dependencies."""
         pairs = [(a.repo, b.repo) for a, b in waits if a.repo != b.repo]
-        every, counts = _by_count(Counter(pairs)), Counter(repo for pair in pairs for repo in pair)
+        every = _by_count(Counter(pairs))
+        counts = Counter(repo for pair in pairs for repo in pair)
         edges = fitting(every, NODES)
 
         def row(repo: RepoId) -> Data:
@@ -159,7 +163,8 @@ class Map:
         }
 
     def _plan(self, plan: IssueId) -> Data:
-        item, found = self._viewer.item(plan), progress(plan, self._work)
+        item = self._viewer.item(plan)
+        found = progress(plan, self._work)
         name = f"{item['repository']}/{plan.number}"
         return {
             "item": item,

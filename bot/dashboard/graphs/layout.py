@@ -7,7 +7,8 @@ from typing import NamedTuple
 
 from fast_sugiyama import from_edges
 
-APART, MARGIN = 14, 16
+APART = 14
+MARGIN = 16
 """Between two nodes of a column; around the graph."""
 SHELF = 1_200
 """Small connected parts are placed side by side, up to this width."""
@@ -46,13 +47,19 @@ class Layout:
 
 def lay_out(edges: Collection[Edge], size: Size) -> Layout:
     """The part with the lowest node comes first. No edge may lead from a node to itself."""
-    layout, found, step = Layout(), parts(edges, size.height + APART), size.width + size.gap
+    layout = Layout()
+    found = parts(edges, size.height + APART)
+    step = size.width + size.gap
     spans = [1 + max(column for column, _ in one.nodes.values()) for one in found]
-    most, first, top = max([SHELF // step, *spans]), 0, MARGIN
+    most = max([SHELF // step, *spans])
+    first = 0
+    top = MARGIN
     for part, span in zip(found, spans, strict=True):
         if first + span > most:
-            first, top = 0, layout.height + MARGIN // 2
-        left, middle = MARGIN + first * step, top + size.height // 2
+            first = 0
+            top = layout.height + MARGIN // 2
+        left = MARGIN + first * step
+        middle = top + size.height // 2
         for node, (column, y) in part.nodes.items():
             layout.places[node] = left + column * step, top + y
         for edge, route in part.routes.items():
@@ -84,14 +91,18 @@ def _part(nodes: Sequence[int], edges: Sequence[Edge], spacing: int) -> Part:
     ((found, _, _, steps),) = from_edges(
         sorted(once.values()), vertex_spacing=spacing, dummy_vertices=True
     )
-    least, start = min(x for _, (x, _) in found), max(y for _, (_, y) in found)
+    least = min(x for _, (x, _) in found)
+    start = max(y for _, (_, y) in found)
     at = {int(one): (round((start - y) / spacing), round(x - least)) for one, (x, y) in found}
     pairs = [(int(a), int(b)) for a, b in steps or ()]
-    onward, routes = dict(pairs), dict[Edge, list[Point]]()
+    onward = dict(pairs)
+    routes = dict[Edge, list[Point]]()
     for chain in ([a, b] for a, b in pairs if a < len(nodes)):
         while chain[-1] >= len(nodes):
             chain.append(onward[chain[-1]])
-        a, b, route = nodes[chain[0]], nodes[chain[-1]], [at[one] for one in chain]
+        a = nodes[chain[0]]
+        b = nodes[chain[-1]]
+        route = [at[one] for one in chain]
         routes[a, b], routes[b, a] = route, route[::-1]
     return Part({node: at[number[node]] for node in nodes}, {edge: routes[edge] for edge in edges})
 
@@ -101,9 +112,12 @@ def _path(points: Sequence[Point], size: Size) -> Iterator[str]:
 
     In a cycle it may lead to the left. Then it runs lower, or its arrowhead would seem to belong to another edge.
     """
-    sign, side = 1, size.width
+    sign = 1
+    side = size.width
     if points[-1][0] < points[0][0]:
-        sign, side, ends = -1, 0, (0, len(points) - 1)
+        sign = -1
+        side = 0
+        ends = (0, len(points) - 1)
         points = [(x, y + (11 if nth in ends else 4)) for nth, (x, y) in enumerate(points)]
     yield f"M{points[0][0] + side} {points[0][1]}"
     for nth, ((x, y), (_, to)) in enumerate(pairwise(points)):

@@ -22,8 +22,10 @@ _ORDER = {status: nth for nth, status in enumerate(reversed(Status))}
 
 def graph(contents: Contents, query: dict[str, str]) -> Data:
     """Items that fail the filter are drawn only beside one that passes. ``query`` is kept in links."""
-    plan, passes = contents.plan, contents.passes
-    work, path = plan.audience.work, critical_path(plan.master, plan.audience)
+    plan = contents.plan
+    passes = contents.passes
+    work = plan.audience.work
+    path = critical_path(plan.master, plan.audience)
     waits, met = (
         {edge: fields for edge, fields in edges.items() if any(map(passes, edge))}
         for edges in _dependencies(plan, path)
@@ -31,7 +33,8 @@ def graph(contents: Contents, query: dict[str, str]) -> Data:
     edges = fitting(waits)
     if len(edges) == len(waits) and len(ends(edges)) <= WITH_DONE:
         edges = fitting(waits | met, WITH_DONE)
-    drawn, waiting = ends(edges), ends(waits)
+    drawn = ends(edges)
+    waiting = ends(waits)
     items = (one for one in contents.listed if isinstance(one, IssueId))
     others = [one for one in items if one not in drawn and one not in waiting and passes(one)]
     others.sort(key=lambda one: _ORDER[work.status(one)])
@@ -69,7 +72,8 @@ def with_all_items(
         _group(status, count, f"{plan.path}/work?{urlencode({'status': status, **at})}")
         for status, count in Counter(map(plan.status.__getitem__, rest[room:])).items()
     ]
-    (width, height), step = drawn["size"], CARD.height + MARGIN
+    (width, height) = drawn["size"]
+    step = CARD.height + MARGIN
     return drawn | {
         "size": [max(width, CARD.width + 2 * MARGIN), height + step * len(nodes)],
         "nodes": drawn["nodes"]

@@ -33,7 +33,8 @@ async def _activity(viewer: Viewer, request: Request) -> Data:
             message("`repository` is no repository that you can see: leave it out to get all")
         )
     types = types_named(filter(None, chosen["type"].split(","))) or all_types()
-    store, before = request.parts.feed.store, request.query.get("before", "")
+    store = request.parts.feed.store
+    before = request.query.get("before", "")
     events = await _older(viewer, store, _start(viewer, store, before), repos, types)
     kept = {key: value for key, value in chosen.items() if value}
     older = kept | {"before": events[LISTED - 1].id} if events[LISTED:] else None
@@ -76,7 +77,8 @@ def _row(viewer: Viewer, event: Event) -> Data:
         one and viewer.item(IssueId(one.repository_id, one.number))
         for one in (event.item, event.other)
     )
-    session, relation = event.data.get("session"), event.data.get("relation")
+    session = event.data.get("session")
+    relation = event.data.get("relation")
     say = TEXTS[viewer.audience.state.policy.language]
     return {
         "id": event.id,

@@ -19,7 +19,8 @@ PAD = 20_000
 
 async def _agents(viewer: Viewer, request: Request) -> Data:
     """Only operators see idle agents: one may have been registered for a hidden repository."""
-    state, now = viewer.audience.state, request.parts.now()
+    state = viewer.audience.state
+    now = request.parts.now()
     claims = sorted(CLAIMS.of(state).items(), key=lambda pair: pair[0])
     offers = sorted(pair for pair in OFFERS.of(state).items() if pair[1].until > now)
     sessions = sorted(
@@ -71,7 +72,8 @@ def _head(viewer: Viewer, name: SessionId, session: Session) -> Data:
 
 
 async def _session(viewer: Viewer, request: Request) -> Data:
-    name, sessions = SessionId(request.path["session"]), request.parts.sessions
+    name = SessionId(request.path["session"])
+    sessions = request.parts.sessions
     session = SESSIONS.of(viewer.audience.state).get(name)
     if session is None:
         raise NotFound

@@ -60,12 +60,16 @@ def _sentences(parts: Parts) -> Sentences:
 
 
 def _listed(viewer: Viewer, request: Request) -> Data:
-    parts, say = request.parts, _sentences(request.parts)
-    state, detailed = say.audience.state, reads_all(viewer, parts)
+    parts = request.parts
+    say = _sentences(request.parts)
+    state = say.audience.state
+    detailed = reads_all(viewer, parts)
     index = min(number(request, "before", state.applied + 1), state.applied + 1)
-    end, found = max(1, index - SEARCHED), []
+    end = max(1, index - SEARCHED)
+    found = []
     if wanted := request.query.get("guid", "").strip():
-        found, index = [*parts.ledger.by_key(_cause(wanted, parts))[:1]], 1
+        found = [*parts.ledger.by_key(_cause(wanted, parts))[:1]]
+        index = 1
     while index > end and len(found) < ROWS:
         index -= 1
         one = parts.ledger.entry(Index(index))
@@ -74,7 +78,8 @@ def _listed(viewer: Viewer, request: Request) -> Data:
     writing = {one.cause for one in state.outbox.values() if one.settle_at is None}
 
     def row(entry: Entry) -> Data:
-        what, status = entry.kind, "writing" if entry.key in writing else "handled"
+        what = entry.kind
+        status = "writing" if entry.key in writing else "handled"
         if isinstance(payload := codec.decode(entry), Received):
             shown = detailed and _within(payload, viewer.sees)
             what = say.received(payload.inbound) if shown else codec.kind_of(type(payload.inbound))

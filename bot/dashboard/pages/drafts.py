@@ -29,7 +29,8 @@ _LAYOUT = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
 
 async def _draft(viewer: Viewer, request: Request) -> Data:
     """``text`` is for those who may approve it and see all that it cites."""
-    audience, name = viewer.audience, DraftId(request.path["draft"])
+    audience = viewer.audience
+    name = DraftId(request.path["draft"])
     draft = OPEN.of(audience.state).get(name)
     if draft is None or draft.body is None:
         raise NotFound(message("This draft is not open, or you may not see it."))
@@ -38,7 +39,8 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
         and all(audience.readable(one.item) for one in (*draft.cites, *draft.stands))
         and not is_outdated(draft, audience.state, audience.words)
     )
-    item, text = viewer.item(draft.item), audience.words(draft.body) if shown else None
+    item = viewer.item(draft.item)
+    text = audience.words(draft.body) if shown else None
     is_split = draft.purpose is Purpose.SPLIT
     return {
         "draft": name,

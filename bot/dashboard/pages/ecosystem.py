@@ -12,7 +12,8 @@ from bot.state.repo_settings import masters
 
 
 async def map_page(viewer: Viewer, request: Request) -> Data:
-    cache, state = request.parts.kept(Cache), viewer.audience.state
+    cache = request.parts.kept(Cache)
+    state = viewer.audience.state
     name, address = (request.query.get(one, "").strip() for one in ("repository", "plan"))
     if name and address:
         raise UserMistake(message("Choose a plan or a repository, not both."))

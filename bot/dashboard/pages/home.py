@@ -85,7 +85,8 @@ async def overview(viewer: Viewer, request: Request) -> Data:
 
 async def with_actions(data: Data, viewer: Viewer, parts: Parts) -> Data:
     """Complete :func:`needs`. Questions, runs and profiles depend on the viewer's rights, so they are not cached."""
-    asked, stopped = data["questions"], data["stopped"]
+    asked = data["questions"]
+    stopped = data["stopped"]
     rows = [one for item in asked["rows"] if (one := await question(viewer, item))]
     runs = await run_rows(
         viewer, parts, (item for item in stopped["rows"] if is_stopped(item, viewer.audience.state))
@@ -123,21 +124,24 @@ def needs(viewer: Viewer, entries: Sequence[Entry]) -> Data:
 
 def needs_of(plan: Plan) -> Data:
     """Group the needs of the plan, of all that it waits for, and of the pull requests that close those."""
-    audience, planned = plan.audience, {plan.master, *plan.rollup.open}
+    audience = plan.audience
+    planned = {plan.master, *plan.rollup.open}
     found = waiting_for_people(planned, audience)
     return needs(plan.viewer, find_needs(found, audience, planned | find_open_pulls(plan)))
 
 
 def find_open_pulls(plan: Plan) -> set[IssueId]:
     """Find the open pull requests among the plan's work, and those that solve it."""
-    audience, planned = plan.audience, {plan.master, *plan.rollup.open}
+    audience = plan.audience
+    planned = {plan.master, *plan.rollup.open}
     solving = {pull for item in planned for pull in audience.work.near(item).solved_by}
     return {item for item in planned | solving if audience.open(item) and is_pull(item, audience)}
 
 
 def _overview(viewer: Viewer, *, twin: bool) -> Data:
     """Computes the plans before the signals: a renewal can pause between two plans, but not during the signals."""
-    audience, state = viewer.audience, viewer.audience.state
+    audience = viewer.audience
+    state = viewer.audience.state
     known = filter(audience.state_of, dict.fromkeys(masters_in_order(state)))
     activities = {master: assess_activity(master, audience.work) for master in known}
     ordered = (Plan(master, viewer) for master in order_plans(activities))
@@ -219,7 +223,8 @@ def _build_reviews(pulls: Sequence[IssueId], viewer: Viewer) -> list[Data]:
 
 def _review(step: Step, viewer: Viewer) -> Data:
     """``waits_for``: what must be done or merged first. ``unread``: dependencies that ecos cannot resolve."""
-    state, pull = viewer.audience.state, step.item
+    state = viewer.audience.state
+    pull = step.item
     issue = issue_of(pull, state) if is_agents(pull, state) else None
     return {
         "item": viewer.item(pull),
@@ -246,7 +251,8 @@ def _summary(plan: Plan, activity: PlanActivity, *, twin: bool) -> Data:
 def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
     if not plan.audience.open(plan.master):
         return None
-    shown, then = plan.rollup, summary["trend"][-1 - QUIET_WEEKS]
+    shown = plan.rollup
+    then = summary["trend"][-1 - QUIET_WEEKS]
     moving = (one for one in shown.in_progress if not plan.audience.work.open_work(one))
     if (shown.waits or shown.on_hold) and not shown.ready and not any(moving):
         return Risk.STUCK

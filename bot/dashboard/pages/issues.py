@@ -31,8 +31,10 @@ from bot.work.texts import reason_words
 
 
 async def _show_issue(viewer: Viewer, request: Request) -> Data:
-    parts, item = request.parts, viewer.find(**request.path)
-    audience, work = viewer.audience, viewer.audience.work
+    parts = request.parts
+    item = viewer.find(**request.path)
+    audience = viewer.audience
+    work = viewer.audience.work
     standing = work.standing(item)
     language = audience.state.policy.language
     reasons = (

@@ -84,7 +84,8 @@ async def drawing(viewer: Viewer, request: Request) -> Data:
 
 
 def _chosen(viewer: Viewer, request: Request) -> _Choice:
-    view, under = request.query.get("view") or VIEWS[0], request.query.get("under")
+    view = request.query.get("view") or VIEWS[0]
+    under = request.query.get("under")
     if view not in VIEWS:
         raise UserMistake(message("The view must be tree, board or graph."))
     repository, _, nth = (under or "").partition("#")
@@ -136,7 +137,9 @@ def _list_signals(found: list[Signal], plan: Plan) -> Data:
 
 
 def _view(choice: _Choice, contents: Contents, as_of: str | None) -> Data:
-    data, filters, plan = Data(), choice.filters, contents.plan
+    data = Data()
+    filters = choice.filters
+    plan = contents.plan
     if choice.view == "graph" or choice.twin:
         query = filters.query | ({"at": as_of} if as_of else {})
         drawn = graph(contents, query)
@@ -162,7 +165,8 @@ def _lists(plan: Plan, as_of: str | None) -> Data:
 
 
 async def work(viewer: Viewer, request: Request) -> Data:
-    status, page = request.query.get("status", STATUSES[0]), number(request, "page", 1)
+    status = request.query.get("status", STATUSES[0])
+    page = number(request, "page", 1)
     if status not in LISTS:
         raise UserMistake(
             message(
@@ -171,7 +175,8 @@ async def work(viewer: Viewer, request: Request) -> Data:
         )
 
     def listed(plan: Plan, _: str | None) -> Data:
-        items, contents = plan.having(status)[(page - 1) * LISTED :], Contents(plan, Filters())
+        items = plan.having(status)[(page - 1) * LISTED :]
+        contents = Contents(plan, Filters())
         return {
             "status": status,
             "page": page,
@@ -205,7 +210,8 @@ async def _of_plan(
 
 def _asked(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
     """The master issue, and the time if that is past."""
-    item, moment = viewer.find(**request.path), request.query.get("at", "")
+    item = viewer.find(**request.path)
+    moment = request.query.get("at", "")
     if item not in masters(viewer.audience.state):
         raise NotFound
     if not moment:

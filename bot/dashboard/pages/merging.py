@@ -18,7 +18,8 @@ from bot.features.merging.tools.service import (
 )
 from bot.vocabulary import IssueId, Permission
 
-POLICY_LOOKS, POLICY_PAUSE = 50, 0.2
+POLICY_LOOKS = 50
+POLICY_PAUSE = 0.2
 """How often, and after how many seconds, a form looks whether the bot has read the changed policy."""
 _NO_RIGHT = message("To merge, you need write rights in the repository of each pull request.")
 
@@ -37,8 +38,10 @@ async def _show_merge(viewer: Viewer, request: Request) -> Data:
 
     ``unreviewed``: the pull requests with another head than on the review from which the viewer comes.
     """
-    item, audience = _find_item(viewer, request), viewer.audience
-    language, send = audience.state.policy.language, request.parts.calls.ports.github.send
+    item = _find_item(viewer, request)
+    audience = viewer.audience
+    language = audience.state.policy.language
+    send = request.parts.calls.ports.github.send
     may_write = await viewer.may(Permission.WRITE, item.repo)
     described = describe_merge(item, Listing({}, ()), audience, language)
     if may_write and not described.is_running:
@@ -69,7 +72,9 @@ async def _show_merge(viewer: Viewer, request: Request) -> Data:
 
 async def _act(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
-    item, form, calls = _find_item(viewer, request), request.form, request.parts.calls
+    item = _find_item(viewer, request)
+    form = request.form
+    calls = request.parts.calls
     if not (await viewer.role(item.repo)).covers(Permission.WRITE):
         raise Forbidden(_NO_RIGHT)
     if form.get("do") == "cancel":

@@ -31,7 +31,8 @@ TIMEOUT = 2.0
 async def _queues(viewer: Viewer, request: Request) -> Data:
     parts = request.parts
     report = {**parts.calls.replica.report(), **(await parts.group.work() if parts.group else {})}
-    jobs, detailed = await _jobs(parts), reads_all(viewer, parts)
+    jobs = await _jobs(parts)
+    detailed = reads_all(viewer, parts)
     faults = parts.messaging.report()["faults"] if parts.messaging else {}
     blank = {} if detailed else {"key": "", "reason": ""}
     return await in_thread(_backlog, viewer, request, report) | {
@@ -61,7 +62,8 @@ async def _jobs(parts: Parts) -> list[JobRow] | None:
 
 def _backlog(viewer: Viewer, request: Request, report: Mapping[str, Any]) -> Data:
     """It grows with what waits, so it runs in a thread."""
-    state, detailed = request.parts.state, reads_all(viewer, request.parts)
+    state = request.parts.state
+    detailed = reads_all(viewer, request.parts)
 
     def wait(one: Wait) -> Data:
         why = one.why if detailed else ""
@@ -91,14 +93,16 @@ def _backlog(viewer: Viewer, request: Request, report: Mapping[str, Any]) -> Dat
 
 
 def _limit(viewer: Viewer, allowance: Data) -> Data:
-    home, known = allowance["installation"], viewer.audience.state.repositories.values()
+    home = allowance["installation"]
+    known = viewer.audience.state.repositories.values()
     owners = (one.snapshot.name.owner for one in known if one.installation == home)
     account = next(owners, f"installation {home}")
     return allowance | {"account": account, "reset": iso(allowance["reset"])}
 
 
 async def _replicas(_: Viewer, request: Request) -> Data:
-    state, group = request.parts.state, request.parts.group
+    state = request.parts.state
+    group = request.parts.group
     own: Data = {"release": __version__, "entry": state.applied, "term": state.term}
     own |= {"recorded_at": iso(state.recorded_at), "events_behind": request.parts.feed.behind}
     if group is None:

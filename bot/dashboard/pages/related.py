@@ -68,7 +68,8 @@ def _issue(item: IssueId, search: Search, viewer: Viewer) -> Data:
 
 def _similar(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> Data:
     """``pair``: for the form; ``None`` if they are linked, or cannot be."""
-    state, ends = viewer.audience.state, (viewer.item(item), viewer.item(other))
+    state = viewer.audience.state
+    ends = (viewer.item(item), viewer.item(other))
     linked = any(other_end(link, item) == other for link in viewer.audience.shown(item))
     offered = not linked and (may_link(state, item, other) or may_link(state, other, item))
     pair = " ".join(f"{one['repository']}/{one['number']}" for one in ends) if offered else None
@@ -100,14 +101,16 @@ def _shared(pair: Data) -> list[str]:
 
 async def _answer(viewer: Viewer, request: Request) -> None:
     """Takes only a pair that the page offers."""
-    pair, verdict = request.form.get("pair", ""), request.form.get("verdict", "")
+    pair = request.form.get("pair", "")
+    verdict = request.form.get("verdict", "")
     if verdict not in _RELATIONS:
         raise UserMistake(message("The verdict must be one of: related, duplicate, reject."))
     if pair not in (one["pair"] for one in _offered(await _data(viewer, request))):
         raise UserMistake(message("This pair is not suggested at present. Load the page again."))
     source, target = (viewer.find(*end.split("/")) for end in pair.split())
     assert viewer.user is not None
-    link, place = Link(source, _RELATIONS[verdict], target), await _place(viewer, source, target)
+    link = Link(source, _RELATIONS[verdict], target)
+    place = await _place(viewer, source, target)
     inbound = SuggestionAnswered(place, link, verdict != "reject", viewer.user)
     if await decided(request.parts, inbound):
         raise Forbidden(_NO_RIGHT)

@@ -47,7 +47,8 @@ async def paused(viewer: Viewer, parts: Parts) -> list[Data]:
 
 
 def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:
-    state, booked = viewer.audience.state, sorted(bookings(parts.state), key=lambda one: one.token)
+    state = viewer.audience.state
+    booked = sorted(bookings(parts.state), key=lambda one: one.token)
     return [
         one.item for one in booked if one.item in AGENT_RUNS.of(state) and one.item in state.items
     ]
@@ -58,10 +59,13 @@ async def run_rows(viewer: Viewer, parts: Parts, items: Iterable[IssueId]) -> li
 
 
 async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
-    state, triage = viewer.audience.state, await viewer.may(Permission.TRIAGE, item.repo)
-    run, need = AGENT_RUNS.of(state)[item], need_of(item, state)
+    state = viewer.audience.state
+    triage = await viewer.may(Permission.TRIAGE, item.repo)
+    run = AGENT_RUNS.of(state)[item]
+    need = need_of(item, state)
     last = _current(run.attempts[-1], parts) if run.attempts else None
-    at_work, workable = run.is_running, is_workable(item, state)
+    at_work = run.is_running
+    workable = is_workable(item, state)
     total = run.total + Use(time=last.time, cost=last.cost or 0) if last and at_work else run.total
     how = "stopping" if at_work else "stopped"
     if need is not Need.STOPPED or not workable:
@@ -115,8 +119,10 @@ def _pull(viewer: Viewer, run: Run) -> Data | None:
 
 
 async def _runs(viewer: Viewer, request: Request) -> Data:
-    state, parts = viewer.audience.state, request.parts
-    at_work, runs = _at_work(viewer, parts), dict(AGENT_RUNS.of(state).items())
+    state = viewer.audience.state
+    parts = request.parts
+    at_work = _at_work(viewer, parts)
+    runs = dict(AGENT_RUNS.of(state).items())
 
     def newest(item: IssueId) -> tuple[int, IssueId]:
         run = runs[item]
@@ -158,7 +164,8 @@ async def _profiles(viewer: Viewer, parts: Parts) -> list[Data]:
 def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: bool) -> Data:
     """``today`` is for operators and the profile's user."""
     budget = budget_of(agent.name, parts.state, parts.now())
-    account, pause = budget.account, budget.pause
+    account = budget.account
+    pause = budget.pause
     use = sum(
         (_reported(one, parts).use for one in account.running), used_today(account, budget.now)
     )
@@ -181,10 +188,12 @@ def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: 
 
 
 async def _run(viewer: Viewer, request: Request) -> Data:
-    parts, item = request.parts, viewer.find(**request.path)
+    parts = request.parts
+    item = viewer.find(**request.path)
     if item not in AGENT_RUNS.of(viewer.audience.state):
         raise NotFound(message("No runner has worked on this issue."))
-    writes, report = await viewer.may(Permission.WRITE, item.repo), parts.reports.get(item)
+    writes = await viewer.may(Permission.WRITE, item.repo)
+    report = parts.reports.get(item)
     output = (report.output if report else "") if writes else None
     return await describe_run(viewer, parts, item) | {"output": output}
 

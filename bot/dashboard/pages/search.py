@@ -18,7 +18,8 @@ from bot.vocabulary import IssueId, ItemKind, ItemState
 
 
 async def search(viewer: Viewer, request: Request) -> Data:
-    filters, page = Filters.of(request.query), number(request, "page", 1)
+    filters = Filters.of(request.query)
+    page = number(request, "page", 1)
     compute = partial(_results, filters, page, request.parts.kept(Titles))
     return await request.parts.kept(Cache).get((filters, page), viewer, compute, "search")
 
@@ -42,7 +43,8 @@ def _results(filters: Filters, page: int, titles: Titles, viewer: Viewer) -> Dat
 
 def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[IssueId]:
     """The items with all words of the search, in order. Most that fail another filter are left out."""
-    state, named = viewer.audience.state, set[IssueId]()
+    state = viewer.audience.state
+    named = set[IssueId]()
     found = filters.candidates(viewer.audience.work)
     for term in sorted(filters.terms(state), key=lambda one: not one.names):  # numbers find few
         named |= term.names
@@ -62,8 +64,10 @@ def _candidates(filters: Filters, titles: Titles, viewer: Viewer) -> Iterator[Is
 
 
 def _row(item: IssueId, viewer: Viewer) -> Data:
-    audience, shown = viewer.audience, viewer.item(item)
-    known, held = audience.state.items[item], taken(item, audience.state)
+    audience = viewer.audience
+    shown = viewer.item(item)
+    known = audience.state.items[item]
+    held = taken(item, audience.state)
     is_plan = item in audience.work.masters
     return {
         "item": shown,

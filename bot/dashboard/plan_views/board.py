@@ -6,7 +6,9 @@ from bot.dashboard.page import Data
 from bot.dashboard.plan_views.contents import Contents, Part, Task
 from bot.work.reasons import Status
 
-CARDS, ENDED, LISTED = 20, 8, 100
+CARDS = 20
+ENDED = 8
+LISTED = 100
 """The most cards of a column: usually, if it is done or dropped, and on a page filtered by its status."""
 COLUMNS = (
     *(None, Status.READY, Status.IN_PROGRESS, Status.IN_REVIEW),
@@ -25,9 +27,11 @@ def board(contents: Contents, page: int) -> Data:
         return contents.line(part) | {"outside": outside}
 
     def column(status: Status | None, found: list[Part]) -> Data:
-        start, size = 0, ENDED if status in (Status.DONE, Status.DROPPED) else CARDS
+        start = 0
+        size = ENDED if status in (Status.DONE, Status.DROPPED) else CARDS
         if contents.filters.status:
-            start, size = (page - 1) * LISTED, LISTED
+            start = (page - 1) * LISTED
+            size = LISTED
         return {
             "status": status and status.value,
             "count": len(found),

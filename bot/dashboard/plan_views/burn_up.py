@@ -12,8 +12,10 @@ POINTS = 120
 
 def burn_up(plan: Plan) -> Data | None:
     """Places are in percent of the chart, from its top left corner. A plan without issues has no history."""
-    audience, expected = plan.audience, plan.forecast
-    state, items = audience.state, plan.rollup.progress.items
+    audience = plan.audience
+    expected = plan.forecast
+    state = audience.state
+    items = plan.rollup.progress.items
     if not items or not plan.rollup.progress.total or plan.master not in state.items:
         return None
     last = (audience.now or state.recorded_at) // DAY
@@ -25,8 +27,10 @@ def burn_up(plan: Plan) -> Data | None:
     span = max(SHORTEST, last - began // DAY + 1)
     days = sorted({last - span * nth // POINTS for nth in range(POINTS + 1)})
     counts = counts_at((Instant(one * DAY) for one in days), plan.master, audience)
-    now, top = counts[-1], max(1, *(one.total for one in counts))
-    start, end = counts[0].end, expected.p85 or now.end
+    now = counts[-1]
+    top = max(1, *(one.total for one in counts))
+    start = counts[0].end
+    end = expected.p85 or now.end
 
     def x(at: Instant) -> float:
         return round(100 * (at - start) / (end - start), 2)

@@ -41,10 +41,13 @@ class Contents:
     """
 
     def __init__(self, plan: Plan, filters: Filters, *, texts: bool = True) -> None:
-        self.plan, self.filters, self._texts = plan, filters, texts
+        self.plan = plan
+        self.filters = filters
+        self._texts = texts
         self.work = work = plan.audience.work
         self.passes = cache(filters.passes(plan.audience))
-        self.parent, self.outside = plan.contained, plan.having(INDIRECT)
+        self.parent = plan.contained
+        self.outside = plan.having(INDIRECT)
         self._open = {*plan.rollup.open}
         wholes = (plan.master, *(one for one in self.parent if has_work(one, work)))
         self.progress = {one: progress(one, work) for one in wholes}
@@ -89,10 +92,12 @@ class Contents:
 
     def line(self, part: Part) -> Data:
         """For the macros of ``plan/lines.html``."""
-        viewer, status = self.plan.viewer, self.status(part)
+        viewer = self.plan.viewer
+        status = self.status(part)
         if isinstance(part, Task):
             return {"item": None, "task": self.words(part), "status": status and status.value}
-        state, found = self.work.state, self.progress.get(part)
+        state = self.work.state
+        found = self.progress.get(part)
         held = taken(part, state) if self.work.is_open(part) else None
         pull = held.pull if held else None
         blockers = (one.item for one in self.work.blockers(part))

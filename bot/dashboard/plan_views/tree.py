@@ -5,7 +5,10 @@ from bot.dashboard.plan_views.contents import Contents, Part, Task
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
 
-TOP, BELOW, LINES, LEVELS = 100, 20, 250, 5
+TOP = 100
+BELOW = 20
+LINES = 250
+LEVELS = 5
 """At most: lines of the first level on a page, lines under one item, all lines, and levels."""
 _LAST: dict[Status | None, int] = {Status.DONE: 1, Status.DROPPED: 2}
 
@@ -15,19 +18,23 @@ def tree(contents: Contents, under: IssueId | None, page: int) -> Data:
 
     A row is ``finished`` if it has ended, with all that it contains.
     """
-    master, shown = contents.plan.master, _Shown(contents)
-    root, start = under or master, (page - 1) * TOP
+    master = contents.plan.master
+    shown = _Shown(contents)
+    root = under or master
+    start = (page - 1) * TOP
     parts = shown.parts.get(root, [])
     rows = [contents.line(one) for one in parts[start : start + TOP]]
     left = LINES - len(rows)
     queue = [(root, part, row, 1) for part, row in zip(parts[start:], rows, strict=False)]
     for whole, part, row, level in queue:
-        below, finished = shown.below(whole, part), bool(shown.rank(whole, part))
+        below = shown.below(whole, part)
+        finished = bool(shown.rank(whole, part))
         deeper = level < LEVELS and (not finished or contents.filters)
         fit = below[: min(BELOW, left)] if deeper else []
         left -= len(fit)
         row["parts"], row["more"] = [*map(contents.line, fit)], len(below) - len(fit)
-        row["matches"], row["finished"] = contents.matches(part), finished
+        row["matches"] = contents.matches(part)
+        row["finished"] = finished
         if not isinstance(part, Task):
             queue += ((part, *one, level + 1) for one in zip(fit, row["parts"], strict=True))
     outside = [*filter(contents.passes, contents.outside)] if (root, page) == (master, 1) else []
@@ -43,7 +50,8 @@ class _Shown:
     """``parts``: of each item, those that match the filters or contain a match, by their rank."""
 
     def __init__(self, contents: Contents) -> None:
-        self._contents, self.parts = contents, dict[IssueId, list[Part]]()
+        self._contents = contents
+        self.parts = dict[IssueId, list[Part]]()
         self._unfinished = set[IssueId]()
         for whole, parts in reversed(contents.parts.items()):
             kept = (one for one in parts if contents.matches(one) or self.below(whole, one))

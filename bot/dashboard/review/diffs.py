@@ -39,7 +39,8 @@ _STYLES = (
 
 def describe_files(files: Iterable[ChangedFile]) -> list[Data]:
     """Describe each file with its first lines. This is slow: call it off the event loop."""
-    described, room = [], LINES_A_DIFF
+    described = []
+    room = LINES_A_DIFF
     for file in files:
         lines, omitted = _read_patch(file, min(room, LINES_A_FILE))
         room -= len(lines)
@@ -110,7 +111,8 @@ def _highlight(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
         return [("", text)]
     pieces: list[tuple[str, str]] = []
     for _, token, value in lexer.get_tokens_unprocessed(f"{text}\n"):
-        style, piece = _choose_style(str(token)), value.removesuffix("\n")
+        style = _choose_style(str(token))
+        piece = value.removesuffix("\n")
         if pieces and pieces[-1][0] == style:
             piece = pieces.pop()[1] + piece
         pieces.append((style, piece))

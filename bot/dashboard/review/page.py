@@ -25,7 +25,8 @@ DIFFS_A_PULL = 50
 
 
 async def _show_review(viewer: Viewer, request: Request) -> Data:
-    plan, parts = viewer.find(**request.path), request.parts
+    plan = viewer.find(**request.path)
+    parts = request.parts
 
     def compute(reader: Viewer) -> Data:
         return describe_review(plan, reader.audience, reader.audience.state.policy.language)
@@ -122,7 +123,8 @@ def _is_shown_by_commit(row: Data, commits: list[Data]) -> bool:
 
 def _limit_lines(rows: list[Data]) -> None:
     """Cut the files for which the page has no room. Whole diffs that only repeat their commits come last."""
-    places, repeating = [], []
+    places = []
+    repeating = []
     for row in rows:
         commits = [*_list_deliveries(row), *row["other_commits"]]
         places += commits

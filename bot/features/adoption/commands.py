@@ -43,7 +43,8 @@ def _adopt(command: Adopt, speaker: Speaker, situation: Situation) -> Answer:
     """Adopts ecos in the installation of the thread's repository; on the terminal in all installations."""
     if command.stop:
         return _stop(speaker.repository, speaker, situation.known)
-    state, here = situation.known, speaker.origin.item if speaker.origin else None
+    state = situation.known
+    here = speaker.origin.item if speaker.origin else None
     observed = (one for one in _meant(state, speaker.repository) if not _is_adopted(one, state))
     facts = tuple(Adopted(one, speaker.provenance, speaker.at, here) for one in observed)
     return Answer(AdoptionConfirmed(news=bool(facts)), facts)

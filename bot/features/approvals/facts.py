@@ -34,7 +34,8 @@ def _approve(branch: State, fact: TextApproved, index: Index, now: Instant) -> N
 def _edit(branch: State, fact: TextEdited, index: Index, now: Instant) -> None:
     if fact.comment == DESCRIPTION:
         note_edit(branch, fact.item, Edit(fact.at, fact.by.id), index)
-    edits, edit = BOT_EDITS.of(branch).get(fact.item, ()), BotEdit(fact.comment, fact.by)
+    edits = BOT_EDITS.of(branch).get(fact.item, ())
+    edit = BotEdit(fact.comment, fact.by)
     if fact.by.bot and edit not in edits:
         BOT_EDITS.put(branch, fact.item, (*edits, edit), index)
 

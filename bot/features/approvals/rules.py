@@ -30,7 +30,8 @@ def edited(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     if not isinstance(inbound, (ItemWritten, CommentWritten)) or inbound.imported:
         return NOTHING
-    item, editor = inbound.item, inbound.source.sender
+    item = inbound.item
+    editor = inbound.source.sender
     if editor.id == situation.me or item.id not in state.items:
         return NOTHING
     if isinstance(inbound, CommentWritten):
@@ -52,7 +53,8 @@ def labelled(inbound: Inbound, situation: Situation) -> Decision:
     if (label := _required_label(inbound, state)) is None:
         return NOTHING
     assert isinstance(inbound, ItemWritten)
-    item, approver = inbound.item, inbound.source.sender
+    item = inbound.item
+    approver = inbound.source.sender
 
     def has_rights(person: Actor) -> bool:
         return not person.bot and situation.right(person.id, item.id.repo).covers(Permission.TRIAGE)

@@ -65,7 +65,8 @@ def _find_rule(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
 
 def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
     """Return the values of the sentence: the repository, the check's name, and the page on which to act."""
-    pull, state = signal.item, audience.state
+    pull = signal.item
+    state = audience.state
     runs = (run for run in failed_runs(pull, state) if _find_rule(pull, run, state) is signal.rule)
     run = next(runs, None)
     if run is None:  # The cause ended before the digest was written.

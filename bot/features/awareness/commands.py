@@ -58,13 +58,15 @@ class Digest(Command):
 
 def _with_rule(filling: Filling) -> Arguments:
     """Parse the arguments, of which one must be a rule."""
-    filled, rules = filling.run(), [rule.value for rule in Concern]
+    filled = filling.run()
+    rules = [rule.value for rule in Concern]
     if filled.what in rules:
         return filled
     if filled.what and (near := likeness(filled.what, rules)):
         word = next(one for one in filling.words if one.text.lower() == filled.what)
         raise filling.refusal(MistakeKind.UNKNOWN_OPTION, word, near)
-    start, end = filling.line.start, filling.line.end
+    start = filling.line.start
+    end = filling.line.end
     end = min(end, start + QUOTE_LIMIT)
     raise Refusal(
         Mistake(MistakeKind.MISSING_ARGUMENT, start, end, filling.command, "|".join(rules))
@@ -134,10 +136,8 @@ Acting = Silence | Unsilence | Digest
 
 def _target(command: Acting, speaker: Speaker, situation: Situation) -> IssueId | MistakeNoted:
     """The item that is meant, if the speaker has the command's right in its repository."""
-    meant, row = (
-        item_meant(command.target, Slot.TARGET, command, speaker, situation),
-        row_of(command),
-    )
+    meant = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    row = row_of(command)
     if isinstance(meant, MistakeNoted):
         return meant
     if right_in(meant.repo, speaker, situation).covers(row.permission):

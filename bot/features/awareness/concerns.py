@@ -27,13 +27,16 @@ WEEK = 7 * DAY
 ECHO = HOUR
 """An update this soon after a dependency ended is assumed to be ecos's own, such as removing its label."""
 STALE_DAYS = 14
-SCOPE_DAYS, SCOPE_ITEMS, SCOPE_SHARE = 28, 3, 0.2
+SCOPE_DAYS = 28
+SCOPE_ITEMS = 3
+SCOPE_SHARE = 0.2
 
 
 def held(item: IssueId, work: OpenWork) -> Signal | None:
     """An agent's open question or proposal, or that agents kept giving ``item`` back."""
     if question := open_question(item, work.state):
-        rule, since = Concern.NOT_PLANNED if question.not_planned else Concern.QUESTION, question.at
+        rule = Concern.NOT_PLANNED if question.not_planned else Concern.QUESTION
+        since = question.at
         return Signal(rule, item, since, (), (), 1 + len(work.around(item).dependents))
     if times := excess_releases(item, work.state):
         weight = 1 + len(work.around(item).dependents)
@@ -59,10 +62,8 @@ def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:
     for pull in sorted(closers(item, work.state)):
         if pull.repo in work.seen and is_given_up(pull, work.state):
             since = min(cause.at for cause in causes(pull, work.state) + failures(pull, work.state))
-            weight, times = (
-                1 + len(work.around(item).dependents),
-                repair_of(pull, work.state).attempts,
-            )
+            weight = 1 + len(work.around(item).dependents)
+            times = repair_of(pull, work.state).attempts
             return Signal(Concern.UNREPAIRED, item, since, (), (times,), weight)
     return None
 
@@ -73,7 +74,8 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
     for group in components(filter(steps, items), steps, {}):
         if len(group) == 1 or not any(one in items for one in group):
             continue
-        members, first = {*group}, min(group, key=lambda one: (one.repo not in work.watched, one))
+        members = {*group}
+        first = min(group, key=lambda one: (one.repo not in work.watched, one))
         within = {item: [one for one in steps(item) if one in members] for item in group}
         path = cycle_through(Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__)
         assert path is not None, "all members reach one another"
@@ -138,7 +140,8 @@ def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
         return None
     if work.linked(item, last) > ended + ECHO:
         return None  # it never waited
-    days, weight = (work.now - ended) // DAY, 1 + len(around.dependents)
+    days = (work.now - ended) // DAY
+    weight = 1 + len(around.dependents)
     return Signal(Concern.UNBLOCKED, item, Instant(ended + GRACE), (last,), (days,), weight)
 
 
@@ -157,7 +160,8 @@ def unowned(item: IssueId, work: OpenWork) -> Signal | None:
     reasons = work.model.standing(item).reasons
     if any(one.taken is None or one.taken.stage is not Stage.STUCK for one in reasons):
         return None
-    waiting, lapses = around.dependents, LAPSES.of(work.state).get(item, 0)
+    waiting = around.dependents
+    lapses = LAPSES.of(work.state).get(item, 0)
     urgent = marked(item, work.state).marks.priority < USUAL_PRIORITY
     if not waiting and not urgent and lapses < MOST_LAPSES:
         return None
@@ -180,13 +184,16 @@ def stale(item: IssueId, work: OpenWork) -> Signal | None:
 
 
 def scope(master: IssueId, work: OpenWork) -> Signal | None:
-    start, joined = work.now - SCOPE_DAYS * DAY, dict.fromkeys(work.of_master(master), FOREVER)
+    start = work.now - SCOPE_DAYS * DAY
+    joined = dict.fromkeys(work.of_master(master), FOREVER)
     for link in work.state.links_of.get(master, ()):
         if (one := other_end(link, master)) in joined and work.state.links[link].confirmed:
             joined[one] = min(joined[one], work.state.links[link].since)
     added = sorted((at, one) for one, at in joined.items() if at > start)
     before = len(joined) - len(added)
-    enough, growth, since = max(SCOPE_ITEMS, before * SCOPE_SHARE), 0, None
+    enough = max(SCOPE_ITEMS, before * SCOPE_SHARE)
+    growth = 0
+    since = None
     if len(added) < enough or not before:
         return None
     ends = (max(work.since(one), at) for one, at in joined.items() if not work.audience.open(one))
@@ -203,7 +210,8 @@ def scope(master: IssueId, work: OpenWork) -> Signal | None:
 def orphans(
     items: Iterable[ItemSnapshot], planned: set[IssueId], work: OpenWork
 ) -> Iterator[Signal]:
-    issues, issue = defaultdict[RepoId, set[IssueId]](set), ItemKind.ISSUE
+    issues = defaultdict[RepoId, set[IssueId]](set)
+    issue = ItemKind.ISSUE
     for one in items:
         if one.kind is issue:
             issues[one.id.repo].add(one.id)
@@ -213,5 +221,6 @@ def orphans(
             continue
         for item in own - planned:
             if not work.around(item).parents:
-                since, weight = Instant(work.since(item) + WEEK), 1 + len(work.around(item).parts)
+                since = Instant(work.since(item) + WEEK)
+                weight = 1 + len(work.around(item).parts)
                 yield Signal(Concern.ORPHAN, item, since, (), figures, weight)

@@ -36,7 +36,9 @@ def next_digest(after: int) -> Instant:
 def digested(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, DigestDue):
         return NOTHING
-    item, state, now = inbound.item, situation.known, situation.now
+    item = inbound.item
+    state = situation.known
+    now = situation.now
     if DIGESTS.of(state).get(item) != inbound.due:
         return NOTHING
     planned = DigestPlanned(item, next_digest(max(now, inbound.due) + DAY))
@@ -84,7 +86,8 @@ class DigestWriter(FeatureWorker):
 
     async def _propose(self, due: Instant, item: IssueId) -> None:
         """The rules run in a thread. They read no texts."""
-        context, state = self._context, self._context.state
+        context = self._context
+        state = self._context.state
         where = state.repositories[item.repo].snapshot
         readers = Audience(state, lambda _: None, context.pages, where, context.now)
         try:

@@ -67,7 +67,8 @@ def find_needs(
     found: Sequence[Signal], audience: Audience, within: Collection[IssueId] | None = None
 ) -> list[Entry]:
     """List the needs, given the signals that were ``found``. ``within``: only at these items."""
-    work, state = OpenWork(audience), audience.state
+    work = OpenWork(audience)
+    state = audience.state
     needed = [signal for signal in found if signal.rule in NEEDS]
     entries = [_wrap_signal(signal, work) for signal in needed]
     if within is None:
@@ -121,7 +122,8 @@ def describe(
     if entry.signal:
         return sentence(entry.signal, audience, more, language)
     language = language or audience.language
-    say, state = TEXTS[language], audience.state
+    say = TEXTS[language]
+    state = audience.state
     if entry.rule is Wait.STANDS_BACK:
         text = say.stands_back()
     elif entry.rule is Wait.OUT_OF_REACH:
@@ -137,7 +139,8 @@ def describe(
     else:
         item = audience.name(entry.item) + audience.title(entry.item)
         repository = state.repositories[entry.item.repo].snapshot.name
-        pages, number = f"{audience.pages}/{repository}", entry.item.number
+        pages = f"{audience.pages}/{repository}"
+        number = entry.item.number
         if entry.rule is Wait.REVIEW:
             address = Markdown(f"{pages}/pull/{number}")
             text = _describe_review(entry.item, address, audience, language)
@@ -154,7 +157,8 @@ def _describe_review(
     pull: IssueId, address: Markdown, audience: Audience, language: Language
 ) -> Markdown:
     """Say that ``pull`` waits for a review, or what has become of the request to merge it."""
-    say, item = TEXTS[language], audience.name(pull) + audience.title(pull)
+    say = TEXTS[language]
+    item = audience.name(pull) + audience.title(pull)
     merge = find_merge(pull, audience.state)
     if merge is None:
         approved = bool(repair_of(pull, audience.state).approvers)

@@ -16,7 +16,9 @@ from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.endings import is_done
 from bot.work.plan import progress
 
-HABIT_DAYS, HABIT_ITEMS, HABIT_SHARE = 365, 10, 85
+HABIT_DAYS = 365
+HABIT_ITEMS = 10
+HABIT_SHARE = 85
 Habits = Mapping[tuple[RepoId, ItemKind], int]
 """See :meth:`OpenWork.habit`."""
 
@@ -40,7 +42,9 @@ class OpenWork:
     """``watched``: the repositories that send webhooks to ecos, and in which people can work."""
 
     def __init__(self, audience: Audience, known: Habits | None = None) -> None:
-        self.audience, self.state, self.model = audience, audience.state, audience.work
+        self.audience = audience
+        self.state = audience.state
+        self.model = audience.work
         self.now = audience.now or self.state.recorded_at
         self.seen = {repo for repo in self.state.repositories if audience.may_name(repo)}
         self.watched = {
@@ -61,7 +65,8 @@ class OpenWork:
 
     def around(self, item: IssueId) -> Neighbors:
         if (known := self._around.get(item)) is None:
-            model, known_items = self.model, self.state.items
+            model = self.model
+            known_items = self.state.items
             closers = [*filter(known_items.__contains__, model.near(item).solved_by)]
             below = (one for one in (*model.work_of(item), *closers) if one in known_items)
             needed = (one.item for one in model.dependencies(item))
@@ -99,7 +104,8 @@ class OpenWork:
 
     def critical_path(self, master: IssueId) -> tuple[IssueId, ...]:
         """The chain with the most dependencies, then the most items. Links within a cycle do not count."""
-        chains, tops = self._chains, self.awaited(master)
+        chains = self._chains
+        tops = self.awaited(master)
         for group in components(tops, self.awaited, self._numbered):
             chains.update({item: self._chain(item) for item in group})
         path = sorted(tops, key=lambda one: (chains[one][:2], one))[:1]
@@ -111,7 +117,8 @@ class OpenWork:
 
     def _chain(self, item: IssueId) -> tuple[int, int, IssueId]:
         """Dependencies and steps of the longest chain below ``item``, both negated, and its first step."""
-        chains, blockers = self._chains, {*self.around(item).blockers}
+        chains = self._chains
+        blockers = {*self.around(item).blockers}
         below = (one for one in self.awaited(item) if one in chains)
         ways = ((chains[one][0] - (one in blockers), chains[one][1] - 1, one) for one in below)
         return min(ways, default=(0, 0, item))
@@ -138,7 +145,8 @@ class OpenWork:
 
     def moved(self, item: IssueId) -> Instant:
         """The last update of ``item`` or of a part, or the last sign of life of its holder."""
-        around, claim = self.around(item), CLAIMS.of(self.state).get(item)
+        around = self.around(item)
+        claim = CLAIMS.of(self.state).get(item)
         parts = self.of_master(item) if item in self.masters else around.parts + around.closed_parts
         updated = max(moved_at(self.state.items[one], self.state) for one in (item, *parts))
         return max(updated, claim.seen) if claim else updated
@@ -159,7 +167,8 @@ class OpenWork:
 def habits(state: State, now: Instant) -> Habits:
     """It reads all items. Each figure depends on those of its own repository alone."""
     took = defaultdict[tuple[RepoId, ItemKind], list[int]](list)
-    since, start = state.since, now - HABIT_DAYS * DAY
+    since = state.since
+    start = now - HABIT_DAYS * DAY
     for one in state.items.values():
         if one.state is not ItemState.OPEN and (end := since.get(one.id, start)) > start:
             took[one.id.repo, one.kind].append((end - one.created_at) // DAY + 1)

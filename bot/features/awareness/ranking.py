@@ -15,7 +15,8 @@ from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Instant, IssueId, Language
 
 TEXTS = Texts(__file__)
-LINES, LINES_OF_A_RULE = 7, 3
+LINES = 7
+LINES_OF_A_RULE = 3
 NAMED = 3
 """The most items of a list that a sentence names."""
 
@@ -118,7 +119,8 @@ def _ranked(found: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
 
 
 def silenced(audience: Audience) -> list[tuple[IssueId, Quiet]]:
-    table, now = QUIET.of(audience.state), audience.now or audience.state.recorded_at
+    table = QUIET.of(audience.state)
+    now = audience.now or audience.state.recorded_at
     items = sorted(filter(audience.readable, table))
     return [(item, one) for item in items for one in table[item] if one.until > now]
 
@@ -149,7 +151,8 @@ def choose_lines(rules: Sequence[str], unlimited: Collection[str] = ()) -> list[
 
     Each rule gets one before any gets a second. Only those in ``unlimited`` get more than three.
     """
-    total, best = Counter[str](), list[tuple[int, int]]()
+    total = Counter[str]()
+    best = list[tuple[int, int]]()
     for place, rule in enumerate(rules):
         total[rule] += 1
         if total[rule] <= LINES_OF_A_RULE or rule in unlimited:
@@ -169,7 +172,8 @@ def sentence(
     signal: Signal, audience: Audience, more: int = 0, language: Language | None = None
 ) -> str:
     """Plain text, or Markdown for a thread. ``more``: as in ``Line``. ``language`` replaces the audience's."""
-    say, evidence = TEXTS[language or audience.language], signal.evidence
+    say = TEXTS[language or audience.language]
+    evidence = signal.evidence
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"], evidence = audience.name(evidence[0]), evidence[1:]

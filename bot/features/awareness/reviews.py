@@ -27,7 +27,8 @@ def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
     planned = work.under(filter(work.audience.open, work.masters))
 
     def rank(pull: IssueId) -> tuple[object, ...]:
-        known, closes = state.items[pull], work.model.near(pull).closes
+        known = state.items[pull]
+        closes = work.model.near(pull).closes
         unplanned = planned.isdisjoint((pull, *closes))
         return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
 

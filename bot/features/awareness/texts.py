@@ -44,7 +44,8 @@ class DigestShown(Message):
 
 
 def _silence(message: SilenceConfirmed, audience: Audience) -> str:
-    say, name = TEXTS[audience.language], audience.name(message.item)
+    say = TEXTS[audience.language]
+    name = audience.name(message.item)
     if message.until is None:
         return say.unsilenced(rule=message.rule, name=name, news=message.news)
     return say.silence_confirmed(
@@ -66,7 +67,8 @@ def _silences(message: SilencesShown, audience: Audience) -> str:
 
 
 def _confirmed(message: DigestConfirmed, audience: Audience) -> str:
-    say, name = TEXTS[audience.language], audience.name(message.item)
+    say = TEXTS[audience.language]
+    name = audience.name(message.item)
     if message.due is None:
         return say.digest_stopped(name=name)
     return say.digest_confirmed(

@@ -101,7 +101,8 @@ def _stated_closings(
 
 def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
     """The pull requests named in ``done`` that are newly named or newly on the default branch, with their issues."""
-    before, after = changes.before, changes.after
+    before = changes.before
+    after = changes.after
     links = {*table.changed(before.links, after.links)}
     for pull in {*changes.faces, *BRANCHES.changed(before, after)}:
         links.update(Link(pull, Relation.CLOSES, issue) for issue in closed_by(pull, after))
@@ -118,7 +119,8 @@ def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
 
 def _list_joined(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
     """List the issues whose commit is newly on the default branch, if their pull request's description lacks them."""
-    before, after = changes.before, changes.after
+    before = changes.before
+    after = changes.after
     members = (MEMBERS.of(after).get(issue) for issue in MEMBERS.changed(before, after))
     newly_joined = {member.pull for member in members if member and member.pull}
     for pull in sorted({*changes.faces, *BRANCHES.changed(before, after), *newly_joined}):
@@ -151,7 +153,8 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:
-    merge, state = asked.inbound, asked.state
+    merge = asked.inbound
+    state = asked.state
     if not isinstance(merge, ItemWritten) or merge.change is not ItemChange.CLOSED:
         return (), ()
     if merge.branches is None or merge.branches.base or not merge.branches.merged_at:
@@ -163,7 +166,8 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     }
     named = await _left_by_github(merge, asked, asking) if homes else []
     issues = [one for one in named if one.repo in homes][:MOST]
-    by, repos = merge.merged_by or merge.source.sender, sorted({one.repo for one in issues})
+    by = merge.merged_by or merge.source.sender
+    repos = sorted({one.repo for one in issues})
     calls = tuple(reader.permission_call(*homes[repo], by.login) for repo in repos)
     outcomes = await needs.ask(asking, calls, asked.own)
     rights = {
@@ -179,14 +183,17 @@ async def _left_by_github(merge: ItemWritten, asked: Asked, asking: Asking) -> l
 
     It is the description of the merge's own webhook: the state may know a later one already.
     """
-    state, body, where = asked.state, merge.item.body, merge.source.repository
+    state = asked.state
+    body = merge.item.body
+    where = merge.source.repository
     if body is None:
         return []
     grammar = name_lookup.grammar_of(state, asked.app, where)
     mute = (body,) if is_mute(merge.item.author, merge.item.id.repo, state) else ()
     look = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
     reading = (await asking.look(look)).readings.get(body, SILENT)
-    named, known = set[IssueId](), set[IssueId]()
+    named = set[IssueId]()
+    known = set[IssueId]()
     for claim in in_pull_request(reading.claims):
         if claim.closes and (found := name_lookup.look_up(claim.mention, where, state)):
             (known if claim.known_to_github else named).add(found[1])

@@ -67,7 +67,8 @@ def _kept(item: IssueId, branches: Branches, state: State) -> Branches | None:
 
 
 def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branches]]:
-    item, known = written.item, state.items.get(written.item.id)
+    item = written.item
+    known = state.items.get(written.item.id)
     if (merge := _merge(written, state)) is not None:
         yield item.id, merge
         yield from _carried(item.id, merge, state)
@@ -80,8 +81,10 @@ def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branch
 
 def _is_contradicted(written: ItemWritten, state: State) -> bool:
     """Whether another commit or base is known from the same second, so that the order is unknown."""
-    item, at = written.item.id, written.item.updated_at
-    known, branches = state.items.get(item), BRANCHES.of(state).get(item)
+    item = written.item.id
+    at = written.item.updated_at
+    known = state.items.get(item)
+    branches = BRANCHES.of(state).get(item)
     if known is None or not (known.is_open_pull and written.item.is_open_pull):
         return False
     if state.headed.get(item) == at and written.head not in (None, state.heads.get(item)):
@@ -93,7 +96,8 @@ def _is_contradicted(written: ItemWritten, state: State) -> bool:
 
 def _merge(written: ItemWritten, state: State) -> Branches | None:
     """The branches, if this webhook reports the merge. Later ones show the original base, not the change's place."""
-    item, known = written.item, BRANCHES.of(state).get(written.item.id)
+    item = written.item
+    known = BRANCHES.of(state).get(written.item.id)
     if item.state is not ItemState.MERGED:
         return None
     if written.branches is not None and written.change is ItemChange.CLOSED:
@@ -150,7 +154,8 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
 
 
 async def _as_it_is(written: ItemWritten, asked: Asked, send: Send) -> list[Detail]:
-    home, item = written.source.repository, written.item.id
+    home = written.source.repository
+    item = written.item.id
     if home is None or asked.own is None:
         return []
     call = pull_call(asked.own, IssueRef(home.name, item.number))
@@ -169,7 +174,8 @@ def _fold(branch: State, fact: BranchesObserved, index: Index, now: Instant) -> 
 
 
 def _sentence(fact: BranchesObserved, log: LogText) -> str:
-    name, branches = log.item(fact.item), fact.branches
+    name = log.item(fact.item)
+    branches = fact.branches
     if branches is None:
         return f"{name} waits on no branch any more"
     where = "a side branch" if branches.base else "the default branch"

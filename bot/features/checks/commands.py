@@ -70,7 +70,8 @@ def waived(
     item: IssueId, by: Provenance, at: Instant, known: State, reason: Span | None = None
 ) -> DependenciesWaived:
     """The fact that ``by`` waives all that the check of ``item`` shows."""
-    pull, home = known.items.get(item), known.repositories[item.repo].snapshot
+    pull = known.items.get(item)
+    home = known.repositories[item.repo].snapshot
     found = needs(item, Audience(known, lambda _: None, "", home))
     targets = tuple(one.item for one in found)
     body = pull.body if pull else None

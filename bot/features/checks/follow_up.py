@@ -72,7 +72,8 @@ def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
 
 def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
     """Re-read an open pull request's description if an earlier version of ecos missed dependencies in it."""
-    state, origin = audience.state, Origin(item)
+    state = audience.state
+    origin = Origin(item)
     statement = state.statements.get(origin)
     if (
         not state.items[item].is_open_pull
@@ -97,7 +98,8 @@ def _in_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
     for item in items:
         own = state.own.get((item, CHECK))
         shown = own.details.get(CycleShown) if own else None
-        before, now = {*(shown.path if shown else ())}, {*there.get(item, ())}
+        before = {*(shown.path if shown else ())}
+        now = {*there.get(item, ())}
         if before != now:
             yield from before | now
 

@@ -56,7 +56,8 @@ PLAN_MEANING = CommandHandler(Plan, _plan)
 
 
 def _shown(message: PlanShown, audience: Audience) -> str:
-    say, found = TEXTS[audience.language], merge_order(message.item, audience)
+    say = TEXTS[audience.language]
+    found = merge_order(message.item, audience)
     name = audience.name(message.item)
     if not (found.free or found.stopped):
         return str(say.plan_empty(name=name))

@@ -53,7 +53,8 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
 
 def _describe_pull(step: Step, audience: Audience, language: Language, *, is_stopped: bool) -> Json:
     """``is_stopped``: merging the pull requests before it is not enough."""
-    pull, state = step.item, audience.state
+    pull = step.item
+    state = audience.state
     runs = head_runs(pull, state)
     branches = BRANCHES.of(state).get(pull)
     head = find_head(pull, state)

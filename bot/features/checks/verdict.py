@@ -24,7 +24,9 @@ from bot.work.endings import ending, is_dropped
 from bot.work.reasons import Why
 
 TEXTS = Texts(__file__)
-AGAIN, WAIVE, UNWAIVE = "again", "waive", "unwaive"
+AGAIN = "again"
+WAIVE = "waive"
+UNWAIVE = "unwaive"
 """Identifiers of the buttons."""
 ROWS = 50
 """Rows of each list, at most."""
@@ -68,7 +70,8 @@ def report(
 def _as_status(run: CheckRun, found: Sequence[Findings], audience: Audience) -> CheckRun:
     """One line says why. Its address is that of the first open dependency, or else of the text to correct."""
     waiting = next((pull for pull in found if not pull.free), found[0])
-    item, why = waiting.item, ""
+    item = waiting.item
+    why = ""
     if waiting.open:
         item = waiting.open[0].item
         if waiting.circle is not None:

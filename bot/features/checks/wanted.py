@@ -54,7 +54,8 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
 
 def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
     """The check; ``None`` if none is needed. A required check must exist even with nothing to report."""
-    state, item = audience.state, action.item
+    state = audience.state
+    item = action.item
     known = state.items.get(item)
     if known is None or not known.is_open_pull or not adoption.adopted(item.repo, state):
         return None
@@ -64,7 +65,8 @@ def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
     pulls = _merging(action, commit, state)
     merged = pulls if action.aspect == QUEUE_CHECK else ()
     found = [findings(one, audience, merged) for one in pulls]
-    level, own = level_of(state, item.repo), state.own.get((item, action.aspect))
+    level = level_of(state, item.repo)
+    own = state.own.get((item, action.aspect))
     kept = own.details.get(CheckKept) if own else None
     written = kept is not None and kept.commit == commit
     required = level is CheckLevel.GATE or action.aspect == QUEUE_CHECK
@@ -100,7 +102,8 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
 
 def rested(action: Refresh, context: Context) -> Instant:
     """A check waits until an import has read its pull request for links: before that, it would pass."""
-    state, item = context.state, action.item
+    state = context.state
+    item = action.item
     known = progress(state, item.repo)
     unread = known is not None and BODIES not in known.read and item.number in known.bodies
     unasked = item.repo in state.imports and item.repo in SCANS.of(state)
@@ -145,7 +148,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     after = changes.after
     changed = {*_changed(inbound, changes)}
     for item in sorted(changed | beside(changed, after)) if changed else ():
-        known, home = after.items.get(item), after.repositories.get(item.repo)
+        known = after.items.get(item)
+        home = after.repositories.get(item.repo)
         if home is None or home.installation is None:
             continue
         if known is not None and not known.is_open_pull and is_imported(inbound):
@@ -157,7 +161,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
 
 def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
-    before, after = changed.before, changed.after
+    before = changed.before
+    after = changed.after
     yield from changed.again
     for table in (WAIVED, QUEUED):
         yield from table.changed(before, after)
@@ -170,7 +175,8 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
     for item in heads:
         yield from _sharing(item, before)  # they have the commit for themselves now
     for item in window.changed(before.items, after.items):
-        was, now = before.items.get(item), after.items.get(item)
+        was = before.items.get(item)
+        now = after.items.get(item)
         if now is not None and (was is None or was.body != now.body):
             yield item
     for item, aspect in window.changed(before.own, after.own):
@@ -234,7 +240,8 @@ def preview(reach: Reach) -> Markdown | None:
 
 def idle(task: Task, state: State) -> Performed | None:
     """The receipt if GitHub shows the check already, or if none is wanted. An old one stays with its commit."""
-    run, action = task.plan, task.action
+    run = task.plan
+    action = task.action
     assert isinstance(action, Refresh), "each check is kept up to date"
     if run is None:
         return Performed(0, as_of=task.as_of, already=True)

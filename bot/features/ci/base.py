@@ -33,13 +33,15 @@ def compare_with_base(run: RunSnapshot, base_runs: Iterable[RunSnapshot]) -> Run
     """Return ``run`` with what ``base_runs`` add to its ``base_failure`` and ``base_fix``."""
     if not (run.failed and run.started):
         return run
-    failure, fix = run.base_failure, run.base_fix
+    failure = run.base_failure
+    fix = run.base_fix
     for base in sorted(base_runs, key=rank_run):
         if base.workflow != run.workflow or (failure and rank_run(base) <= rank_run(failure)):
             continue
         noted = BaseRun(base.id, base.number, base.attempt, base.commit, base.at)
         if _explains(base, run):
-            failure, fix = noted, None
+            failure = noted
+            fix = None
         # A newer commit whose run never started may be the fix, and may never be run. So it is tried.
         elif failure and not fix and (base.started or base.commit != failure.commit):
             fix = noted

@@ -52,7 +52,8 @@ class ResultsDue(FeatureInbound):
 
 
 def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Instant) -> None:
-    item, run = fact.item, fact.run
+    item = fact.item
+    run = fact.run
     known = RUNS.of(branch).get(item, ())
     newest = [run, *(other for other in known if _line(other) != _line(run))]
     if item.number:
@@ -99,7 +100,8 @@ def _place_run(run: RunSnapshot, ran: WorkflowRan, state: State) -> Iterator[Fac
 
 def update_results(pull: IssueId, state: State) -> tuple[Fact, ...]:
     """Return the facts that bring the results of ``pull`` up to date with its newest commit and its base."""
-    table, head = RUNS.of(state), state.heads.get(pull)
+    table = RUNS.of(state)
+    head = state.heads.get(pull)
     stored = table.get(pull, ())
     facts: list[Fact] = []
     if stored and stored[0].commit != head:

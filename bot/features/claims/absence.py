@@ -22,7 +22,8 @@ def extension(interrupted: ClaimInterrupted, state: State) -> tuple[ClaimExtende
     claim = CLAIMS.of(state).get(interrupted.item)
     if claim is None or claim.until is None:
         return ()
-    upto, lost = _counted(claim), 0
+    upto = _counted(claim)
+    lost = 0
     for began, ended in sorted(interrupted.periods):
         lost += max(0, ended - max(began, upto))
         upto = max(upto, ended)

@@ -90,7 +90,8 @@ def _looked_up(situation: Situation) -> Iterator[Fact]:
 
 def _given_up(written: CommentWritten, state: State) -> Iterator[Fact]:
     """If a comment's webhook is the first to show an issue as dropped, record that, so it never counts as done."""
-    item, known = written.item.id, marked(written.item.id, state)
+    item = written.item.id
+    known = marked(written.item.id, state)
     closed = state_of(state, item) is ItemState.CLOSED and written.item.updated_at >= known.at
     if written.not_planned and closed and not known.marks.not_planned:
         yield MarksObserved(item, replace(known, marks=replace(known.marks, not_planned=True)))
@@ -119,7 +120,8 @@ def _alive(items: list[IssueId], by: Actor, state: State) -> Iterator[Fact]:
 
 def _addressed(items: list[IssueId], written: CommentWritten, state: State) -> Iterator[Fact]:
     """Facts for a comment that the holder should see. For an agent, that includes those of the person it acts for."""
-    by, origin = written.source.sender, Origin(written.item.id, written.comment.id)
+    by = written.source.sender
+    origin = Origin(written.item.id, written.comment.id)
     for item in items:
         claim = CLAIMS.of(state).get(item)
         if claim is not None and origin.item in (item, claim.pull):
@@ -129,8 +131,10 @@ def _addressed(items: list[IssueId], written: CommentWritten, state: State) -> I
 
 
 def _issue(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
-    state, item = situation.known, written.item.id
-    claim, known = CLAIMS.of(state).get(item), marked(item, state)
+    state = situation.known
+    item = written.item.id
+    claim = CLAIMS.of(state).get(item)
+    known = marked(item, state)
     closed = state_of(state, item) is not ItemState.OPEN
     person = claim.holder.login if claim and not claim.holder.agent else None
     now = _marked(written, known, person, situation)
@@ -155,15 +159,19 @@ def _marked(
     written: ItemWritten, known: Marked, holder: str | None, situation: Situation
 ) -> Marked:
     """The newest marks. An assignment is ecos's if ecos made it last, or is about to make it for the ``holder``."""
-    login, marks, at = written.assignee, written.marks, written.item.updated_at
+    login = written.assignee
+    marks = written.marks
+    at = written.item.updated_at
     if marks is None:
         return known
-    current, seen = at >= known.at, situation.observed.details.get(MarksSeen)
+    current = at >= known.at
+    seen = situation.observed.details.get(MarksSeen)
     # A removal that overtook the addition changes no marks. Its time must count, so that the addition is late.
     may_remove = written.change is ItemChange.OTHER and not written.imported
     if current and (marks != known.marks or login or may_remove):
         known = replace(known, marks=seen.marks if seen else marks, at=at)
-    by_ecos, stands = written.source.sender.id == situation.me, login in known.marks.assignees
+    by_ecos = written.source.sender.id == situation.me
+    stands = login in known.marks.assignees
     if login and stands and login in marks.assignees and (current or not by_ecos):
         return known.owning(login, by_ecos)
     if login and current and not stands:

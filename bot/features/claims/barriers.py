@@ -42,7 +42,8 @@ class Barriers:
     def __init__(self, worker: Holder, state: State) -> None:
         is_agent = worker.agent and worker != TERMINAL
         self.rules = rules = state.policy.agent_rules if is_agent else AgentRules()
-        self._state, self._screens = state, rules.label or rules.approve_filed
+        self._state = state
+        self._screens = rules.label or rules.approve_filed
         self._agent = worker.agent
         profile = profiles(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
@@ -74,7 +75,8 @@ class RunnerBarriers(Barriers):
         self, worker: Holder, state: State, skills: Collection[str], named: IssueId | None
     ) -> None:
         super().__init__(worker, state)
-        self._skills, self._requested = skills, named
+        self._skills = skills
+        self._requested = named
 
     def _find_policy_barrier(self, item: IssueId) -> Barrier | None:
         if item == self._requested:

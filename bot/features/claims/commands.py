@@ -155,7 +155,8 @@ def _ready(command: Ready, speaker: Speaker, situation: Situation) -> Answer:
 
 
 def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
-    state, verb = situation.known, Verb(type(command).__name__.lower())
+    state = situation.known
+    verb = Verb(type(command).__name__.lower())
     item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return Answer(item)
@@ -164,7 +165,8 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
     if speaker.shown not in (None, wait_version(item, state)):
         return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
-    by, claim = holder_of(speaker, state), CLAIMS.of(state).get(item)
+    by = holder_of(speaker, state)
+    claim = CLAIMS.of(state).get(item)
     if verb is Verb.RELEASE and claim and claim.holder.agent and speaker.is_before(claim.began):
         return Answer(NotRun(Hindrance.OVERRULED, verb.value))
     if claim and claim.holder.has_name_of(by):  # a comment names no instance
@@ -228,7 +230,8 @@ def _describe_consent(command: Agent) -> Subject:
 
 
 def _consent(command: Agent, speaker: Speaker, situation: Situation) -> Answer:
-    agent, by = agent_named(command.name, situation.known), speaker.provenance
+    agent = agent_named(command.name, situation.known)
+    by = speaker.provenance
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))
     if agent is None or (agent.user or "").casefold() != by.login.casefold():

@@ -23,7 +23,8 @@ def _changes(step: Transition) -> Iterator[Change]:
     for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
         yield from _of_fact(fact, step)
     for path in work_step(step).blockings():
-        claim, unless = CLAIMS.of(step.after).get(path.item), path.unless_all(same_blocker=True)
+        claim = CLAIMS.of(step.after).get(path.item)
+        unless = path.unless_all(same_blocker=True)
         if claim and unless is not None:
             holder = str(claim.holder)
             data: dict[str, Scalar] = {"holder": holder, "blocks": path.begins}

@@ -47,7 +47,9 @@ def checked(inbound: Inbound, situation: Situation) -> Decision:
         return Decision(extension(inbound, situation.known))
     if not isinstance(inbound, ClaimDue):
         return NOTHING
-    item, state, now = inbound.item, situation.known, situation.now
+    item = inbound.item
+    state = situation.known
+    now = situation.now
     facts = changes(inbound, state, now)
     message = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
     may_write = adopted(item.repo, state) and silent_until(item, state) <= now
@@ -68,7 +70,8 @@ def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
 
 
 def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
-    item, claim = due.item, CLAIMS.of(state).get(due.item)
+    item = due.item
+    claim = CLAIMS.of(state).get(due.item)
     if claim is None:
         return ()
     pull = deciding_pull(item, state)
@@ -92,7 +95,8 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
 
 def _in_time(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fact, ...]:
     """What the time changes: first the holder is warned, then the claim expires."""
-    item, wake = due.item, next_time(claim)
+    item = due.item
+    wake = next_time(claim)
     if is_ahead(claim.seen, now):
         return (ClaimRenewed(item),)
     if wake is None or now < wake:
@@ -134,13 +138,15 @@ class ClaimWatcher(FeatureWorker):
         return bool(self._due())
 
     async def run(self) -> None:
-        context, scheduler = self._context, self._context.scheduler
+        context = self._context
+        scheduler = self._context.scheduler
         changed = context.watch(lambda state: state if CLAIMS.of(state) else None)
         context.watch(lambda _: context.since, changed)
         while True:
             if due := self._due():
                 await scheduler.together([self._propose(one) for one in due])
-            looked, claims = context.now, CLAIMS.of(context.state).values()
+            looked = context.now
+            claims = CLAIMS.of(context.state).values()
             times = (*map(next_time, claims), Instant(context.since + GRACE) if claims else None)
             if context.contact.polls and any(at and at <= looked for at in times[:-1]):
                 times += (context.next_poll(),)
@@ -151,15 +157,18 @@ class ClaimWatcher(FeatureWorker):
 
     def _due(self) -> list[Timed]:
         """The claims that need a decision and do not wait for one already."""
-        context, now = self._context, self._context.now
+        context = self._context
+        now = self._context.now
         waiting = {one.item for one in context.inbounds.values() if isinstance(one, Timed)}
         items = sorted(one for one in CLAIMS.of(context.state) if one not in waiting)
         return [due for item in items if (due := self._need(item, now)) is not None]
 
     def _need(self, item: IssueId, now: Instant) -> Timed | None:
         """With polling, a claim's time stands still until the holder's signs of life were read."""
-        context, state = self._context, self._context.state
-        due, claim = ClaimDue(item, now >= context.since + GRACE), CLAIMS.of(state)[item]
+        context = self._context
+        state = self._context.state
+        due = ClaimDue(item, now >= context.since + GRACE)
+        claim = CLAIMS.of(state)[item]
         if state.is_out_of_reach(item.repo):
             return None
         if context.contact.polls:
@@ -168,7 +177,8 @@ class ClaimWatcher(FeatureWorker):
             wake = next_time(claim)
             if wake is not None and wake <= now:
                 if not context.has_read(Instant(0) if claim.holder.agent else wake, item.repo):
-                    due, now = ClaimDue(item, may_expire=False), Instant(wake - 1)
+                    due = ClaimDue(item, may_expire=False)
+                    now = Instant(wake - 1)
                 elif claim.stage is Stage.CLAIMED and now - max(wake, claim.extended_at) > LATE:
                     return ClaimInterrupted(item, ((wake, now),))
         return due if changes(due, state, now) else None

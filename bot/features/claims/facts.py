@@ -223,7 +223,8 @@ def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
 
 
 def _copy(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
-    copies, notes = dict(fact.texts), NOTES.of(branch).get(fact.item, ())
+    copies = dict(fact.texts)
+    notes = NOTES.of(branch).get(fact.item, ())
     copied = tuple(replace(one, text=copies.get(one.text, one.text)) for one in notes)
     if copied:
         NOTES.put(branch, fact.item, copied, index)

@@ -12,7 +12,9 @@ from bot.vocabulary import IssueId
 from bot.work.changes import touched
 from bot.work.events import work_step
 
-READY, EDITED, OVERLAP = "ready", "claim.edited", "claim.overlap"
+READY = "ready"
+EDITED = "claim.edited"
+OVERLAP = "claim.overlap"
 
 
 def _ready(step: Transition) -> Iterator[Change]:
@@ -34,7 +36,9 @@ def _ready(step: Transition) -> Iterator[Change]:
 
 def _admitted(step: Transition) -> list[IssueId]:
     """The issues that agents may take from now on, since they got the required label or an approval."""
-    before, after, rules = step.before, step.after, step.after.policy.agent_rules
+    before = step.before
+    after = step.after
+    rules = step.after.policy.agent_rules
     if not (rules.label or rules.approve_filed or rules.skip_unreadable):
         return []
     return sorted(
@@ -51,7 +55,8 @@ def _edited(step: Transition) -> Iterator[Change]:
     if not claims or step.before.items is step.after.items:
         return
     for item in sorted({item for item in touched(step.before, step.payload) if item in claims}):
-        old, new = step.before.items.get(item), step.after.items.get(item)
+        old = step.before.items.get(item)
+        new = step.after.items.get(item)
         if old and new and (old.title, old.body) != (new.title, new.body):
             holder = claims[item].holder
             data: dict[str, Scalar] = {
@@ -69,7 +74,8 @@ def _overlaps(step: Transition) -> Iterator[Change]:
             continue
         earlier = PATHS.of(step.before).get(fact.item)
         for item, paths in neighbours(fact.item, step.after):
-            shared, holder = overlapping(paths, fact.paths), claims[item].holder
+            shared = overlapping(paths, fact.paths)
+            holder = claims[item].holder
             if {*shared}.difference(overlapping(paths, earlier) if earlier else ()):
                 data = {"holder": str(holder), "by": str(claims[fact.item].holder)}
                 yield Change(OVERLAP, item, fact.item, data, inbox=holder.inbox)

@@ -58,7 +58,9 @@ from bot.work.reasons import Reason as WorkReason
 from bot.work.reasons import Status, Why
 from bot.work.status import Work, is_workable
 
-FOR_AGENTS, FOR_PEOPLE, LONGEST = HOUR, Duration(7 * DAY), Duration(30 * DAY)
+FOR_AGENTS = HOUR
+FOR_PEOPLE = Duration(7 * DAY)
+LONGEST = Duration(30 * DAY)
 """How long a claim lasts without a sign of life: the two defaults, and the maximum."""
 MOST_NOTES = 200
 """The most notes of one issue."""
@@ -96,7 +98,8 @@ def act(
 
 def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkRefused | None:
     """The refusal if the item's status, as the caller sees it, forbids the call. People may claim unready items."""
-    item, claim = call.item, CLAIMS.of(work.state).get(call.item)
+    item = call.item
+    claim = CLAIMS.of(work.state).get(call.item)
     if call.verb is Verb.DONE:
         closes = claim is not None and claim.pull is None and call.pull is None
         unfinished = closes and deciding_pull(item, work.state) is None and work.obstacles(item)
@@ -167,8 +170,10 @@ def _resumed(call: WorkCalled, state: State) -> tuple[Fact, ...] | Reason:
 def _facts(
     call: WorkCalled, state: State, now: Instant, maintainer: bool
 ) -> tuple[Fact, ...] | Reason:
-    item, claim = call.item, CLAIMS.of(state).get(call.item)
-    held, person = holds(call, claim), _is_person(call)
+    item = call.item
+    claim = CLAIMS.of(state).get(call.item)
+    held = holds(call, claim)
+    person = _is_person(call)
     cleared = tuple(_cleared(call, state, now)) if person else ()
     if call.token is not None and not held:
         return _resumed(call, state) if call.verb is Verb.CLAIM else Reason.NOT_HOLDER

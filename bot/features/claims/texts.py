@@ -96,7 +96,8 @@ def early(item: IssueId, work: Work, name: Name, language: Language = Language.E
 
 
 def _sorted(message: ReadyShown, audience: Audience) -> Sorted:
-    work, wanted = audience.work, Selection(None, message.labels, message.without)
+    work = audience.work
+    wanted = Selection(None, message.labels, message.without)
     return sort_out(
         (one for one in open_items(work, message.plan) if wanted.has(one, work.state)), work
     )
@@ -110,7 +111,8 @@ def _row(one: Ranked, audience: Audience) -> Markdown:
 
 
 def _ready_shown(message: ReadyShown, audience: Audience) -> str:
-    found, say = _sorted(message, audience), TEXTS[audience.language]
+    found = _sorted(message, audience)
+    say = TEXTS[audience.language]
     ready = sorted(
         found.ready, key=lambda one: offered_to(one.item, audience.state) != message.worker
     )

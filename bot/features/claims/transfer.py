@@ -28,7 +28,8 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     of_forms = [one.text for one in answers if one.text and one.comment is None]
     if not (texts := (*notes, *(question.text for question in questions), *of_forms)):
         return (), ()
-    words, to = (await asking.look(TextRequest(texts, (), grammar()))).contents, moved.to.id
+    words = (await asking.look(TextRequest(texts, (), grammar()))).contents
+    to = moved.to.id
     copies = {one: salted(words[one], asked.salt(), Place(to.repo, to.number)) for one in words}
     return (NoteCopies(tuple((old, new.id) for old, new in copies.items())),), (*copies.values(),)
 

@@ -67,9 +67,11 @@ class Close(Action):
 
 
 def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
-    before, after = CLAIMS.of(changes.before), CLAIMS.of(changes.after)
+    before = CLAIMS.of(changes.before)
+    after = CLAIMS.of(changes.after)
     for item in sorted({*table.changed(before, after), *changes.again}):
-        was, now = before.get(item), after.get(item)
+        was = before.get(item)
+        now = after.get(item)
         if item not in changes.after.items:
             continue
         same = was.holder.has_name_of(now.holder) if was and now else was is now
@@ -96,7 +98,8 @@ def _needs_comment(item: IssueId, ended: Claim, state: State, now: Instant) -> b
 
 def _label(task: Task, action: Refresh, audience: Audience) -> Task:
     """A runner's claim gets no label, since the comment of its run shows it."""
-    state, item = audience.state, action.item
+    state = audience.state
+    item = action.item
     claim = CLAIMS.of(state).get(item)
     labelled = bool(claim and claim.holder.agent) and not is_runners_claim(item, state)
     present = labelled and adoption.adopted(item.repo, state)
@@ -105,13 +108,15 @@ def _label(task: Task, action: Refresh, audience: Audience) -> Task:
 
 def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
     """``task`` with the wanted assignment. Whoever finished an issue stays assigned, as is usual on GitHub."""
-    state, item = audience.state, action.item
+    state = audience.state
+    item = action.item
     claim = CLAIMS.of(state).get(item)
     held = claim is not None and not claim.holder.agent and claim.holder.login == action.login
     merged = (pull := deciding_pull(item, state)) is not None and not pull.is_open_pull
     if action.login not in marked(item, state).ours or merged or not is_workable(item, state):
         return task
-    path, body = f"{thread_path(task)}/assignees", {"assignees": [action.login]}
+    path = f"{thread_path(task)}/assignees"
+    body = {"assignees": [action.login]}
     return replace(
         task, plan=Call(task.installation, "POST" if held else "DELETE", path, body=body)
     )

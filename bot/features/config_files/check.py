@@ -64,7 +64,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
     Imported pull requests wait for their next commit: an account may have thousands.
     """
-    heads, known = changes.after.heads, changes.before.heads
+    heads = changes.after.heads
+    known = changes.before.heads
     items = {
         item for item in table.changed(known, heads) if item in known or not is_imported(inbound)
     }
@@ -77,7 +78,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     """``task`` with what to read, if the pull request is still open."""
-    state, where = audience.state, audience.where
+    state = audience.state
+    where = audience.where
     commit = state.heads.get(action.item)
     if commit is None or where is None or not adoption.adopted(action.item.repo, state):
         return task

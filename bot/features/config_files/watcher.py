@@ -46,7 +46,8 @@ class FileWatcher(FeatureWorker):
         self._due = Signal(context.scheduler)
 
     async def run(self) -> None:
-        context, failures = self._context, 0
+        context = self._context
+        failures = 0
         context.watch(lambda state: state.repositories, self._due)
         context.watch(lambda state: state.installations, self._due)
         while True:
@@ -131,10 +132,12 @@ class FileWatcher(FeatureWorker):
 
     def _places(self) -> Iterator[tuple[FilePlace, _Home]]:
         """The files that are due, those of owners first, since they say how texts everywhere are read."""
-        state, now = self._context.state, self._context.now
+        state = self._context.state
+        now = self._context.now
         for kind in (FileKind.OWNER, FileKind.REPOSITORY):
             for repo, known in sorted(state.repositories.items()):
-                name, place = known.snapshot.name, FilePlace(repo, kind)
+                name = known.snapshot.name
+                place = FilePlace(repo, kind)
                 if known.installation is None or state.is_cut_off(known):
                     continue
                 if kind is FileKind.OWNER and name.name.casefold() != OWNERS_HOME:
@@ -153,7 +156,8 @@ def _entries(found: Iterable[Found]) -> Iterator[tuple[Found, ...]]:
         more = len(codec.dump(one))
         if some and size + more > ENTRY_LIMIT // 2:
             yield tuple(some)
-            some, size = [], 0
+            some = []
+            size = 0
         some.append(one)
         size += more
     if some:

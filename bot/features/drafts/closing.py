@@ -61,7 +61,8 @@ async def _close(task: Task, comment: CommentId) -> Result:
     path = comment_path(task, comment)
     seen = await ask(task, Call(task.installation, "GET", path), read_comment)
     if isinstance(seen, Success):
-        was, body = seen.body.body, _closed(task, seen.body.body)
+        was = seen.body.body
+        body = _closed(task, seen.body.body)
         if body == was:
             return Performed(seen.status, already=True)
         seen = await ask(task, Call(task.installation, "PATCH", path, body={"body": body}))

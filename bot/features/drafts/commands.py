@@ -103,7 +103,8 @@ def _read_split(filling: Filling) -> Split:
         filling.take_named(Slot.ISSUE, words[-2])
         before = filling.line.words[: words[-2].start - filling.line.start].rstrip()
         filling.line = Remark(before, filling.line.start, filling.line.start + len(before))
-        filling.words, filling.at = words[:-2], 0
+        filling.words = words[:-2]
+        filling.at = 0
     elif words and words[0].text.lower() == "issue":
         filling.at = 1
         if words[0].option:
@@ -111,7 +112,8 @@ def _read_split(filling: Filling) -> Split:
         elif len(words) == 1 or not filling.take_issue():
             filling.at = 0  # the first word of a wish
     filling.take_target()
-    filled, rest = filling.filled, filling.words[filling.at :]
+    filled = filling.filled
+    rest = filling.words[filling.at :]
     if (filled.issue and filled.target) or (len(rest) == 1 and "#" in rest[0].text):
         kind = MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE
         raise filling.refusal(kind, words[-1])
@@ -190,7 +192,8 @@ def _docs(filled: Arguments) -> Docs:
 
 def _docs_words(command: Docs) -> Words:
     issue = ("--issue", reference(command.issue)) if command.issue else ()
-    auto, stop = "--auto-update" if command.auto else None, "--stop" if command.stop else None
+    auto = "--auto-update" if command.auto else None
+    stop = "--stop" if command.stop else None
     since = (
         (str(command.since),)
         if isinstance(command.since, date)

@@ -21,7 +21,8 @@ from bot.vocabulary import DraftId, IssueId, TextId
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
     """Refresh each section that is affected by the changes."""
-    known, after = before.known, changes.after
+    known = before.known
+    after = changes.after
     items = sorted(table.changed(known.items, after.items))
     rewritten = [item for item in items if _body(known, item) != _body(after, item)]
     moving = isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred))
@@ -62,8 +63,10 @@ def _was_approved(name: DraftId, ended: Draft, state: State) -> bool:
 
 def _affected(purpose: Purpose, changes: Changes, rewritten: list[IssueId]) -> list[IssueId]:
     """``rewritten``: the issues whose body changed. An approved section that did not fit may fit there now."""
-    before, after = changes.before, changes.after
-    sections, aspect = SECTIONS[purpose], ASPECTS[purpose]
+    before = changes.before
+    after = changes.after
+    sections = SECTIONS[purpose]
+    aspect = ASPECTS[purpose]
     found = [
         one for one in changes.again if one in sections.of(after) or (one, aspect) in after.own
     ]

@@ -213,7 +213,8 @@ def verdict(
         return (DraftEnded(name, Ending.STALE, by),), Ending.STALE
     if (unfit := _unshown(name, at, situation)) is not None:
         return unfit
-    approved, effect = DraftApproved(name, draft.body, by, at), PURPOSES[draft.purpose].effect
+    approved = DraftApproved(name, draft.body, by, at)
+    effect = PURPOSES[draft.purpose].effect
     more = effect.approve(approved, situation) if effect else ()
     return more if isinstance(more, Message) else ((approved, *more), None)
 

@@ -206,7 +206,8 @@ async def _redraft(
     """A person's version of a draft in the comment that proposes it, or why it is unfit; ``None``: no change."""
     if not isinstance(inbound, CommentWritten) or not inbound.edited or inbound.source.sender.bot:
         return None
-    item, comment = inbound.item.id, inbound.comment
+    item = inbound.item.id
+    comment = inbound.comment
     name = proposal_in(item, comment.id, state)
     if comment.body is None or name is None:
         return None

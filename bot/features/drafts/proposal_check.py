@@ -68,7 +68,8 @@ def _hides(words: str) -> bool:
 
 def _joins(words: str, at: int) -> bool:
     """Whether the character ``at`` belongs to the emoji before it."""
-    sign, before = words[at], words[at - 1] if at else " "
+    sign = words[at]
+    before = words[at - 1] if at else " "
     if sign not in "\ufe0f\u200d":
         return False
     symbol = unicodedata.category(before) in ("So", "Sk", "Sm")
@@ -105,7 +106,8 @@ async def standing_text(item: IssueId, purpose: Purpose, section: Section, conte
     """The section as the issue shows it, so that people's changes stay; as approved if it is not written yet."""
     aspect = ASPECTS[purpose]
     approved = context.words(section.body) or ""
-    own, home = context.state.own.get((item, aspect)), context.state.repositories[item.repo]
+    own = context.state.own.get((item, aspect))
+    home = context.state.repositories[item.repo]
     written = own is not None and own.text == digest(approved)
     if home.installation is None or (approved and not written):
         return approved

@@ -128,7 +128,8 @@ def _left(item: IssueId, situation: Situation) -> Iterator[Fact]:
 
 def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> Decision:
     """An update ends silently, unless a person edited it. ``due.withdrawn`` deletes its proposal."""
-    name, item = outdated.draft, outdated.item
+    name = outdated.draft
+    item = outdated.item
     ended = Decision((DraftEnded(name, Ending.STALE),))
     if known.is_update and known.engine is not Engine.PERSON:
         return ended
@@ -142,17 +143,17 @@ def _noted(seen: MastersSeen, situation: Situation) -> Decision:
         return NOTHING
     if not seen.news:
         return Decision((MastersNoted(item, seen.marks, seen.draft),))
-    name, by = (
-        handlers.draft_id(situation.cause, item),
-        Provenance(OPERATOR, "ecos", Permission.NONE),
-    )
+    name = handlers.draft_id(situation.cause, item)
+    by = Provenance(OPERATOR, "ecos", Permission.NONE)
     asked = DraftAsked(name, item, Purpose.UPDATES, by, situation.now, unasked=True)
     return Decision((asked, MastersNoted(item, seen.marks, name)))
 
 
 def _unwritten(report: CrewReported, known: Draft, situation: Situation) -> Decision:
     """Say why there is no draft, unless nobody waits for it."""
-    name, item, empty = report.draft, report.item, report.fault is CrewFault.EMPTY
+    name = report.draft
+    item = report.item
+    empty = report.fault is CrewFault.EMPTY
     ended = Decision((DraftEnded(name, Ending.EMPTY if empty else Ending.FAILED),))
     failed = DraftFailed(name, fault=report.fault, purpose=known.purpose)
     if known.wish and report.fault is None:
@@ -163,7 +164,8 @@ def _unwritten(report: CrewReported, known: Draft, situation: Situation) -> Deci
 
 def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decision:
     """Propose the draft for approval. An update of a section was approved in advance with ``--auto-update``."""
-    name, item = report.draft, report.item
+    name = report.draft
+    item = report.item
     muted = silent_until(item, situation.known) > situation.now
     if known.is_update and (muted or report.fault is CrewFault.UNGROUNDED):
         return Decision((DraftEnded(name, Ending.STALE),))  # its news waits again
@@ -207,7 +209,8 @@ def _closed(item: IssueId, situation: Situation) -> Decision:
 
 def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
     """Propose the findings. If there are none, say so only if somebody asked, or if some may be missing."""
-    name, item = read.draft, read.item
+    name = read.draft
+    item = read.item
     if read.body is None:
         ended = Decision((DraftEnded(name, Ending.EMPTY),))
         quiet = known.unasked and not read.unheard
@@ -223,9 +226,11 @@ def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
 
 def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decision:
     """Only a new bibliography replaces the open one. The terminal reads the report itself."""
-    name, item = report.draft, report.item
+    name = report.draft
+    item = report.item
     if report.body is None or report.outcome is not SyncOutcome.PROPOSED:
-        ended, message = Decision((DraftEnded(name, Ending.EMPTY),)), NoBibliography(report.outcome)
+        ended = Decision((DraftEnded(name, Ending.EMPTY),))
+        message = NoBibliography(report.outcome)
         return ended if known.by.by == OPERATOR else ended + replying(item, message, situation)
     others = (one for one in open_at(item, situation.known, known.purpose) if one != name)
     replaced = (DraftEnded(one, Ending.REPLACED, known.by) for one in others)
@@ -259,7 +264,8 @@ def _seen(judged: DraftJudged, situation: Situation) -> Decision:
 
 def _edited(written: CommentWritten, situation: Situation) -> Decision:
     """If a person with the right edits the proposal, the new text is the draft."""
-    item, by = written.item.id, written.source.sender
+    item = written.item.id
+    by = written.source.sender
     name = proposal_in(item, written.comment.id, situation.known)
     redraft = situation.observed.details.get(Redrafted)
     right = situation.right(by.id, item.repo)

@@ -94,7 +94,8 @@ def _moments(history: Reading) -> Iterator[Moment]:
                     yield one
                 refreshes |= dict(_sections(payload))
             case Done() if payload.action in refreshes:
-                write, as_of = refreshes[payload.action], payload.as_of or entry.index
+                write = refreshes[payload.action]
+                as_of = payload.as_of or entry.index
                 stood = [name for at, place, name in approved if place == write and at <= as_of]
                 yield Moment(
                     entry, payload.cause, write.item, stood[-1] if stood else None, payload
@@ -107,7 +108,8 @@ def _found(
     facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
     if not facts or not took_hold(event, life_of(decided.cause, history), history):
         return
-    entry, cause = event.entry, decided.cause
+    entry = event.entry
+    cause = decided.cause
     for fact in facts:
         if isinstance(fact, SectionFact):
             yield Moment(entry, cause, fact.item, None, fact)

@@ -180,6 +180,7 @@ def is_theirs(item: IssueId, purpose: Purpose, state: State) -> bool:
     """Whether a person edited or removed the section, or edited its proposal: then ecos does not replace the text."""
     if purpose not in SECTIONS:
         return False
-    own, section = state.own.get((item, ASPECTS[purpose])), SECTIONS[purpose].of(state).get(item)
+    own = state.own.get((item, ASPECTS[purpose]))
+    section = SECTIONS[purpose].of(state).get(item)
     edited = section is not None and section.engine is Engine.PERSON
     return edited or (own is not None and SectionEnded(SectionEnd.THEIRS) in own.details)

@@ -45,7 +45,8 @@ def _drafting(message: DraftingConfirmed, audience: Audience) -> str:
 
 def _proposed(message: DraftProposed, audience: Audience) -> str:
     """The draft between markers, so that an edit of it can be read, and how to approve it."""
-    name, say = message.draft, TEXTS[audience.language]
+    name = message.draft
+    say = TEXTS[audience.language]
     draft = OPEN.of(audience.state).get(name)
     body = audience.words(draft.body) if draft is not None and draft.body is not None else None
     cited = {one.item.repo for one in draft.cites} if draft is not None else set()
@@ -97,7 +98,8 @@ def _settled(message: DraftSettled, audience: Audience) -> str:
 
 def _drafts(message: DraftsShown, audience: Audience) -> str:
     """The open drafts and updated sections here; on the terminal all."""
-    state, say = audience.state, TEXTS[audience.language]
+    state = audience.state
+    say = TEXTS[audience.language]
     rows = [
         say.draft_row(
             draft=name,
@@ -176,10 +178,12 @@ def _failed(message: DraftFailed, audience: Audience) -> str:
 
 
 def _origin(item: IssueId, purpose: Purpose, audience: Audience) -> Iterator[str]:
-    section, say = SECTIONS[purpose].of(audience.state).get(item), TEXTS[audience.language]
+    section = SECTIONS[purpose].of(audience.state).get(item)
+    say = TEXTS[audience.language]
     if section is not None and all(map(audience.may_name, section.names)):
         audience.named.update(section.names)
-        asked, approved = section.asked, section.approved if section.by_hand else None
+        asked = section.asked
+        approved = section.approved if section.by_hand else None
         yield say.section_origin(
             purpose=purpose.value,
             draft=section.draft,

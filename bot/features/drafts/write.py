@@ -38,7 +38,8 @@ def section_text(action: Refresh, audience: Audience) -> str | None:
 
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     """``task`` with its section, and with what was written last: an approval is valid until its text was written."""
-    text, section = section_text(action, audience), _section(action, audience.state)
+    text = section_text(action, audience)
+    section = _section(action, audience.state)
     own = audience.state.own.get((action.item, action.aspect))
     wrote = own.text if own else None
     approved = section is not None and section.by_hand and text is not None

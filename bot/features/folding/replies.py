@@ -100,7 +100,8 @@ class OutdatedWatcher(FeatureWorker):
 def outdated(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, ReplyOutdated):
         return NOTHING
-    item, comment = inbound.item, inbound.comment
+    item = inbound.item
+    comment = inbound.comment
     if comment not in OUTDATED.of(situation.known):  # its issue is gone
         return NOTHING
     return Decision((ReplyRetired(item, comment),), (Minimize(item, comment),))

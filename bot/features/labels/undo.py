@@ -53,7 +53,8 @@ def _blockers(item: IssueId, state: State) -> list[Link]:
 
 
 def _added(item: IssueId, known: State) -> Iterator[Act]:
-    own, blockers = known.own.get((item, BLOCKED_LABEL)), _blockers(item, known)
+    own = known.own.get((item, BLOCKED_LABEL))
+    blockers = _blockers(item, known)
     if own is None or own.text is None or not blockers:
         return
     # An unresolved reference would keep the label; only a correction of its text ends that.

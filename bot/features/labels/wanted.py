@@ -48,17 +48,20 @@ def shown(action: Refresh, audience: Audience) -> str:
 
 def _labelled(item: IssueId, audience: Audience) -> bool:
     """Whether ``item`` has a blocker, other than those for which a person undid the label."""
-    work, links = audience.work, audience.state.with_out_of_reach().links
+    work = audience.work
+    links = audience.state.with_out_of_reach().links
     blockers = (*work.blockers(item), *work.lost_blockers(item))
     return any(links[one.link].labelled for one in blockers) or bool(work.unresolved(item))
 
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     """A sweep if the label of ``item`` is out of date. A label that a person set never is."""
-    state, label = audience.state, label_of(audience.state, item.repo)
+    state = audience.state
+    label = label_of(audience.state, item.repo)
     if label is None or not adoption.adopted(item.repo, state):
         return None
-    ours, wanted = (item, BLOCKED_LABEL) in state.own, _labelled(item, audience)
+    ours = (item, BLOCKED_LABEL) in state.own
+    wanted = _labelled(item, audience)
     shown = ours or (wanted and label_digest(label) in marked(item, state).marks.labels)
     return None if shown is wanted else SweepDue((item,))
 
@@ -67,10 +70,8 @@ def _written(branch: State, pending: Pending, done: Done, index: Index, now: Ins
     """Drop a label that ecos removed from the marks now, or it would count as a hold until its webhook arrives."""
     action = pending.action
     if action == Refresh(action.item, BLOCKED_LABEL) and stands(done) is False:
-        known, gone = (
-            marked(action.item, branch),
-            label_digest(label_of(branch, action.item.repo) or ""),
-        )
+        known = marked(action.item, branch)
+        gone = label_digest(label_of(branch, action.item.repo) or "")
         if gone in known.marks.labels:
             marks = replace(
                 known.marks, labels=tuple(one for one in known.marks.labels if one != gone)

@@ -95,7 +95,8 @@ def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> Answe
 
 
 def _declare(declared: LinkDeclared, state: State) -> Answer:
-    link, record = declared.link, state.links.get(declared.link)
+    link = declared.link
+    record = state.links.get(declared.link)
     if has_pull_as_parent(link, state):
         return Answer(ParentRefused(link))
     if record is not None and record.declaration is not None and not record.taken_back:
@@ -121,7 +122,8 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return Answer(ends)
-    records, between = situation.known.links, _between(ends, situation)
+    records = situation.known.links
+    between = _between(ends, situation)
     source, target = reversed(ends) if command.inverse else ends
     ordered = Link(source, Relation.DEPENDS_ON, target)
     # An unlink that failed at its time says nothing about an order that the plan may have got since.
@@ -249,7 +251,8 @@ def _ends(
     target = item_meant(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(target, MistakeNoted):
         return target
-    here, name = speaker.repository, row_of(command).name
+    here = speaker.repository
+    name = row_of(command).name
     if source == target:
         return MistakeNoted(MistakeKind.SELF_LINK, command=name)
     if here and here.id not in (source.repo, target.repo):

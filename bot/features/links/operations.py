@@ -28,7 +28,8 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
     from bot.work.pulls import has_pull_as_parent
 
     async def link(caller: "Caller", asked: Link) -> Outcome:
-        source, target = caller.item(asked.source), caller.item(asked.target)
+        source = caller.item(asked.source)
+        target = caller.item(asked.target)
         if source == target:
             raise UserMistake(f"{caller.name(source)} cannot be linked to itself")
         wanted = record.Link(source, asked.relation, target)

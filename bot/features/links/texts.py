@@ -72,7 +72,8 @@ class MentionsConfirmed(Message):
 
 
 def _linked(message: LinkConfirmed, audience: Audience) -> str:
-    link, say = message.link, TEXTS[audience.language]
+    link = message.link
+    say = TEXTS[audience.language]
     ends = sentence(link, audience)
     cycle = cycle_notice(link, audience.state, audience.readable, audience.name, audience.language)
     if not message.news:
@@ -89,7 +90,8 @@ def cycle_notice(
     language: Language = Language.ENGLISH,
 ) -> Markdown:
     """The sentence on the cycle that ``link`` closes through visible items, after a space; or nothing."""
-    record, steps = state.links.get(link), onward(state, link.relation)
+    record = state.links.get(link)
+    steps = onward(state, link.relation)
     if link.relation not in RELATIONS or record is None or not record.confirmed:
         return Markdown()
     path = cycle_through(link, lambda item: filter(sees, steps(item)))
@@ -121,7 +123,8 @@ def _unlinked(message: UnlinkConfirmed, audience: Audience) -> str:
 
 
 def _other(link: Link, audience: Audience) -> str:
-    record, say = audience.state.links.get(link), TEXTS[audience.language]
+    record = audience.state.links.get(link)
+    say = TEXTS[audience.language]
     if record is not None and record.declaration is None and not record.live:
         return say.other_native(**_made_on_github(link, audience))
     return say.other(ends=sentence(link, audience), undo=unlinking(link, audience))

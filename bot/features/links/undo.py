@@ -46,7 +46,8 @@ def declined(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclined, .
 def _made(item: IssueId, known: State) -> Iterator[Act]:
     """The links that ecos made because a text or a command in the thread of ``item`` states them."""
     for link in known.links_at(item):
-        record, since = known.links[link], stated_at(item, link, known)
+        record = known.links[link]
+        since = stated_at(item, link, known)
         if record.confirmed and since is not None:
             yield Act(item, "link", since, link)
 
@@ -54,9 +55,11 @@ def _made(item: IssueId, known: State) -> Iterator[Act]:
 def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
     """Remove the link, unless another thread that the readers may know states it too."""
     assert act.link is not None, "each of these acts is a link"
-    known, record = situation.known, situation.known.links[act.link]
+    known = situation.known
+    record = situation.known.links[act.link]
     places = {proof.origin.item for proof in record.live if proof.by_right} - {act.item}
-    command, other = record.declaration, other_end(act.link, act.item)
+    command = record.declaration
+    other = other_end(act.link, act.item)
     if command is not None and command.origin is not None and command.origin.item == other:
         places.add(other)
     if any(may_know(known, place.repo, act.item.repo) for place in places):

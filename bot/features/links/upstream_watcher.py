@@ -59,8 +59,10 @@ def _watched(state: State) -> list[IssueId]:
 
 
 async def _has_changed(item: IssueId, context: Context) -> bool:
-    state, send = context.state, partial(context.send, background=True)
-    known, home = state.items.get(item), state.repositories.get(item.repo)
+    state = context.state
+    send = partial(context.send, background=True)
+    known = state.items.get(item)
+    home = state.repositories.get(item.repo)
     installation = (home.installation or upstream.reader_of(state)) if home else None
     if known is None or home is None or installation is None or is_scan(installation):
         return False

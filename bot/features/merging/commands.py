@@ -36,7 +36,8 @@ from bot.state.keys import item_key
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, Permission
 
-CANCEL, DESPITE_CHECKS = "cancel", "despite-checks"
+CANCEL = "cancel"
+DESPITE_CHECKS = "despite-checks"
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +120,8 @@ async def _look_up(asked: Asked, asking: Asking) -> Answers:
 
 
 def _list_cancellable(asked: Asked) -> tuple[MergeCancellable, ...]:
-    written, state = asked.inbound, asked.state
+    written = asked.inbound
+    state = asked.state
     if not isinstance(written, CommentWritten) or written.item.id not in state.items:
         return ()
     item = written.item.id
@@ -134,7 +136,8 @@ def _make_audience(item: IssueId, asked: Asked) -> Audience:
 
 async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, ...]:
     """Give a listing only for a comment that a person has just written. Raises Outage."""
-    written, state = asked.inbound, asked.state
+    written = asked.inbound
+    state = asked.state
     if not isinstance(written, CommentWritten) or not await _is_by_person(written, asked, asking):
         return ()
 
@@ -142,7 +145,8 @@ async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, 
         (outcome,) = await ask(asking, (call,), asked.own)
         return outcome
 
-    item, comment = written.item.id, written.comment
+    item = written.item.id
+    comment = written.comment
     if item not in state.items:
         return (MergeListed((), (), (), may_write=True),)
     if not await may_merge(comment.author, [item], state, send):
@@ -197,7 +201,8 @@ async def _is_older(
 
 def _answer(command: Merge, speaker: Speaker, situation: Situation) -> Answer:
     assert speaker.origin is not None, "the command is only for threads"
-    item, state = speaker.origin.item, situation.known
+    item = speaker.origin.item
+    state = situation.known
     if command.cancel:
         return _cancel(item, situation)
     if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
@@ -225,7 +230,8 @@ def _answer(command: Merge, speaker: Speaker, situation: Situation) -> Answer:
 
 def _cancel(item: IssueId, situation: Situation) -> Answer:
     """Cancel what waits. The reply is also the report of the thread's request, unless a merge may still arrive."""
-    state, seen = situation.known, situation.observed.details.get(MergeCancellable)
+    state = situation.known
+    seen = situation.observed.details.get(MergeCancellable)
     cancellations = list_cancellations(item, seen.pulls if seen else (), state)
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or not request.waiting or seen is None or seen.is_under_way:

@@ -21,7 +21,8 @@ def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueI
 
     GitHub closes the issues a moment after the merge, and ecos may learn of both much later.
     """
-    state, finished = audience.state, set(merged)
+    state = audience.state
+    finished = set(merged)
     for issue in {issue for pull in merged for issue in list_issues(pull, state)}:
         if all(closer in merged or not audience.open(closer) for closer in closers(issue, state)):
             finished.add(issue)

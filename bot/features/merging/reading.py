@@ -152,7 +152,8 @@ def find_remote(repo: RepoId, state: State, send: Send) -> RemoteRepository | No
 async def is_any_unmet(obstacles: Iterable[IssueId], state: State, send: Send) -> bool:
     """Tell whether one of ``obstacles`` is known to be unmet. One that has just been closed may be done."""
     for item in obstacles:
-        known, remote = state.items.get(item), find_remote(item.repo, state, send)
+        known = state.items.get(item)
+        remote = find_remote(item.repo, state, send)
         if remote is None or known is None or known.state is not ItemState.OPEN:
             return True
         if await remote.is_open(item.number):

@@ -54,7 +54,8 @@ def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: Stage) -> lis
 
 async def judge(candidate: Candidate, send: Send) -> Stage | Step:
     """Return how the pull request ends, or else what to do with it."""
-    pinned, state = candidate.pinned, candidate.audience.state
+    pinned = candidate.pinned
+    state = candidate.audience.state
     remote = find_remote(pinned.pull.repo, state, send)
     shown = await remote.fetch_pull(pinned.pull.number) if remote else None
     if remote is None or shown is None or pinned.pull not in state.items:
@@ -96,7 +97,8 @@ def _find_change(pinned: PinnedPull, shown: MergeablePull) -> Stage | None:
 
 async def _find_ending(candidate: Candidate, send: Send) -> Stage | None:
     """Find what ends the request for this pull request, whatever GitHub shows of it."""
-    pinned, audience = candidate.pinned, candidate.audience
+    pinned = candidate.pinned
+    audience = candidate.audience
     if pinned.stage is not Stage.WAITING:
         return pinned.stage
     if not audience.state.policy.merge:
@@ -112,7 +114,8 @@ async def _find_ending(candidate: Candidate, send: Send) -> Stage | None:
 
 def _needs_any(candidate: Candidate, pulls: list[IssueId]) -> bool:
     """Tell whether it needs one of the request's ``pulls``. Its gate does not see those in hidden repositories."""
-    pull, audience = candidate.pinned.pull, candidate.audience
+    pull = candidate.pinned.pull
+    audience = candidate.audience
     unfinished = list_finished([other for other in pulls if other != pull], audience)
     return any(dependency.item in unfinished for dependency in findings(pull, audience).open)
 
@@ -128,7 +131,8 @@ def _has_unread_description(candidate: Candidate, shown: MergeablePull) -> bool:
 
 async def _waits_for_others(candidate: Candidate, send: Send) -> bool:
     """Tell whether a dependency is open, also if it was reopened and ecos has yet to hear of that."""
-    audience, merged = candidate.audience, candidate.list_merged()
+    audience = candidate.audience
+    merged = candidate.list_merged()
     gate = ask_gate(candidate.pinned.pull, merged, audience)
     if not gate.free or _needs_any(candidate, candidate.list_waiting_ahead()):
         return True
@@ -146,7 +150,8 @@ async def _judge_checks(
     candidate: Candidate, shown: MergeablePull, results: Results, remote: RemoteRepository
 ) -> Stage | Step | None:
     """Return ``None`` if the checks let it merge."""
-    request, pull = candidate.request, candidate.pinned.pull
+    request = candidate.request
+    pull = candidate.pinned.pull
     ended = [check for check in results.checks if not check.is_running]
     failed = [] if request.despite_checks else [check for check in ended if not check.has_passed]
     basis = find_time_of_basis(pull, candidate.audience.state)

@@ -12,7 +12,8 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, Stage
 from bot.state.feature_tables.standing_back import stands_back
 from bot.vocabulary import Instant, IssueId
 
-SHORTEST_PAUSE, LONGEST_PAUSE = 2_000, 120_000
+SHORTEST_PAUSE = 2_000
+LONGEST_PAUSE = 120_000
 """Milliseconds between two looks. The pause grows by half while no request changes."""
 
 

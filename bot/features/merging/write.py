@@ -73,13 +73,15 @@ def _add_candidate(task: Task, action: MergePull, audience: Audience) -> Task:
     pinned = find_pinned(action.asked, action.at, action.item, state)
     if pinned is None:
         return task
-    request, now = MERGE_REQUESTS.of(state)[action.asked], audience.now or state.recorded_at
+    request = MERGE_REQUESTS.of(state)[action.asked]
+    now = audience.now or state.recorded_at
     everything = Audience(state, audience.words, audience.pages, None, now)
     return dataclasses.replace(task, plan=Candidate(request, pinned, everything, now))
 
 
 async def _perform(task: Task) -> Result:
-    action, candidate = task.action, task.plan
+    action = task.action
+    candidate = task.plan
     assert isinstance(action, MergePull), "no other action is written here"
     if not isinstance(candidate, Candidate):  # A newer request has replaced this one.
         return Performed(status=0, already=True)
@@ -111,7 +113,8 @@ async def _build_call(
     action: MergePull, candidate: Candidate, remote: RemoteRepository
 ) -> Call | None:
     """Build the write. Return ``None`` if the pull request is gone. Raises Outage."""
-    pinned, number = candidate.pinned, action.item.number
+    pinned = candidate.pinned
+    number = action.item.number
     shown = await remote.fetch_pull(number)
     if shown is None:
         return None
@@ -177,7 +180,8 @@ def _end_with(stage: Stage, status: int = 0) -> Performed:
 
 
 def _note_outcome(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
-    action, outcome = pending.action, done.details.get(MergeOutcome)
+    action = pending.action
+    outcome = done.details.get(MergeOutcome)
     assert isinstance(action, MergePull), "the receipt is for no other action"
     pinned = find_pinned(action.asked, action.at, action.item, branch)
     if pinned is None:

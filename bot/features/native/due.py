@@ -36,7 +36,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
 
 def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
-    before, after = readers.before, readers.after
+    before = readers.before
+    after = readers.after
     # updates were held back where ecos was silent; that time is over now
     heard = silence.changed(before, after)
     moved = (

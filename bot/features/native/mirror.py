@@ -32,11 +32,13 @@ async def mirror(task: Task) -> Result:
     meaning = await ask(task, seen.add if task.present else seen.remove)
     match meaning:
         case Success():
-            end, already = MirrorEnd.MADE if task.present else MirrorEnd.GONE, False
+            end = MirrorEnd.MADE if task.present else MirrorEnd.GONE
+            already = False
         case Denied(status=422) if task.present:
             return await _refused(task, meaning)
         case Denied(status=404 | 410) if not task.present:
-            end, already = MirrorEnd.GONE, True
+            end = MirrorEnd.GONE
+            already = True
         case _:
             return slow_retry(task, meaning)
     return Performed(
@@ -93,7 +95,8 @@ async def _refused(task: Task, denied: Denied) -> Result:
 
 def _target(action: Mirror) -> str:
     """Each link has its own target. If one relation prevents another, its removal leads to a new try of the other."""
-    relation, end = action.link.relation.value, action.link.target
+    relation = action.link.relation.value
+    end = action.link.target
     return place(f"{relation}/{end.repo}/{end.number}")(action)
 
 

@@ -75,7 +75,8 @@ def _has_parent(link: Link, state: State) -> bool:
 
 def _fit(link: Link, state: State) -> bool:
     """Whether GitHub can show ``link``, and its readers may see it."""
-    record, homes = state.links.get(link), _homes(link, state)
+    record = state.links.get(link)
+    homes = _homes(link, state)
     if link.relation not in MIRRORED or record is None or homes is None or not record.explicit:
         return False
     first, second = (home.snapshot for home in homes)
@@ -186,7 +187,8 @@ def _beside(link: Link, state: State) -> object:
 
 def _steps(link: Link, state: State) -> Onward:
     """The links of this relation as a step function, through visible items only."""
-    steps, seen = onward(state, link.relation), _seen(link, state)
+    steps = onward(state, link.relation)
+    seen = _seen(link, state)
     return lambda item: filter(seen, steps(item))
 
 

@@ -40,7 +40,8 @@ async def update_list(
         files = FileList(pushed_at, known.paths, gap)
     else:
         text = salted(json.dumps(paths, ensure_ascii=False), salt, Place(repo))
-        files, texts = FileList(pushed_at, text.id, gap), (text,)
+        files = FileList(pushed_at, text.id, gap)
+        texts = (text,)
     if files != known:
         cause = f"plan-files:{repo}:{context.state.applied}"
         await context.propose(Received(PlanFilesListed(IssueId(repo, 0), files)), cause, texts)

@@ -65,7 +65,8 @@ class PlanFinder(FeatureWorker):
 
     async def _await_survey(self) -> None:
         """Wait for the first survey. Before it, a user's token shows no installation's repositories."""
-        context, looks = self._context, 0
+        context = self._context
+        looks = 0
         while not context.surveyed:
             await context.scheduler.sleep_until(Instant(context.now + context.limits.pause(looks)))
             looks += 1

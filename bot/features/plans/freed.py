@@ -50,10 +50,12 @@ class FreedNotice(Message):
 
 
 def due(item: IssueId, audience: Audience) -> WaitSeen | None:
-    state, work = audience.state, audience.work
+    state = audience.state
+    work = audience.work
     wanted = notifies_when_free(state, state.repositories[item.repo].snapshot)
     wanted = wanted and work.is_open(item)
-    waits, waited = _awaited(item, work) if wanted else (), WAITING.of(state).get(item, ())
+    waits = _awaited(item, work) if wanted else ()
+    waited = WAITING.of(state).get(item, ())
     if waits == waited:
         return None
     hidden = any(one not in state.items or not work.sees(one.repo) for one in waited)

@@ -97,13 +97,15 @@ def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) ->
 
 
 def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
-    tracked, in_a_file = item in TRACKED.of(state), item in masters_in_files(state)
+    tracked = item in TRACKED.of(state)
+    in_a_file = item in masters_in_files(state)
     if not wanted:
         untracked = Outcome.UNTRACKED if tracked else Outcome.NEVER
         return Outcome.IN_A_FILE if in_a_file else untracked
     if tracked or in_a_file:
         return Outcome.ALREADY
-    known, served = state.items.get(item), state.repositories[item.repo].installation is not None
+    known = state.items.get(item)
+    served = state.repositories[item.repo].installation is not None
     return (
         Outcome.TRACKED if served and known and known.kind is ItemKind.ISSUE else Outcome.NO_ISSUE
     )

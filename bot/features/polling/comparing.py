@@ -77,7 +77,8 @@ async def gone(work: Import, number: int) -> None:
 
 async def transferred(work: Import, arrived: ItemRead) -> bool:
     """Whether an issue has left another place. GitHub does not say which, but its author and time of creation stay."""
-    origin, items = (arrived.created_at, arrived.author.id), work.state.items.values()
+    origin = (arrived.created_at, arrived.author.id)
+    items = work.state.items.values()
     left = False
     for item in sorted(
         known.id for known in items if (known.created_at, known.author.id) == origin

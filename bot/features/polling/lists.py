@@ -61,7 +61,8 @@ class ListReader(Generic[T]):
         count = _read_count(outcome)
         while onward is not None and page and self._needs_more(entries, count):
             outcome = await send(onward)
-            page, onward = self.kind.page(outcome), reader.next_page(call, outcome)
+            page = self.kind.page(outcome)
+            onward = reader.next_page(call, outcome)
             entries = entries + page
         until = now - pace.wait if pace.beside_webhooks else FOREVER
         recent = [entry for entry in reversed(entries) if self._time(entry.read) >= self.since]
@@ -69,7 +70,8 @@ class ListReader(Generic[T]):
 
         def keep() -> None:
             waiting = any(self._time(entry.read) > until for entry in recent)
-            self._etag, self._seen = "" if waiting else etag, {*ripe}
+            self._etag = "" if waiting else etag
+            self._seen = {*ripe}
             self._count = count
             self.skip(pace, now)
             self.since = self.complete

@@ -61,7 +61,9 @@ class RepositoryPoll:
     def __init__(
         self, work: Callable[[], Import], pace: Polling, since: Instant, began: Instant
     ) -> None:
-        self._work, self._pace, self._began = work, pace, began
+        self._work = work
+        self._pace = pace
+        self._began = began
         self.changed = Instant(0)
         self.default_branch = ""
         self._followed: dict[ListReader[Any], Instant] = {}
@@ -99,7 +101,8 @@ class RepositoryPoll:
 
     async def poll(self, turns: Turns) -> None:
         """Raises Outage: NotOffered if GitHub does not show the issues."""
-        work, since = self._work(), self._items.since
+        work = self._work()
+        since = self._items.since
         items = await self._read(work, self._items)
         self._note(items, work.context.now)
         due = self._due_lists(turns, work.context.now)
@@ -119,7 +122,8 @@ class RepositoryPoll:
 
     async def log(self, work: Import, hooks: Iterable[Hook]) -> None:
         """Translate ``hooks`` as the endpoint does, and append those that are not in the log."""
-        context, batch = work.context, list[Proposal]()
+        context = work.context
+        batch = list[Proposal]()
         texts = Texts(
             work.around.salt,
             context.standing,
@@ -169,7 +173,8 @@ class RepositoryPoll:
             self._kinds = {*map(_kind, items.first)} if items.whole else {*ItemKind}
             self.changed = max((self.changed, *(_updated(item.read) for item in items.first)))
         for item in items.new:
-            shown, pull = _Shown.of(item.read), _kind(item) is ItemKind.PULL_REQUEST
+            shown = _Shown.of(item.read)
+            pull = _kind(item) is ItemKind.PULL_REQUEST
             before = self._page.get(item.read.number)
             plain = _created(item.read) == shown.at and not (
                 item.read.labels or item.read.assignees
@@ -207,8 +212,10 @@ class RepositoryPoll:
             self._explained[number] = thread.explained
             if self._pace.beside_webhooks:
                 threads.leave_out_known(work, thread)
-        app, edits = work.around.app or work.state.app, await changed.editors()
-        window, each = Window(since, self._began, edits, app.user if app else None), []
+        app = work.around.app or work.state.app
+        edits = await changed.editors()
+        window = Window(since, self._began, edits, app.user if app else None)
+        each = []
         for thread in changed.all.values():
             known = self._pace.beside_webhooks and not thread.differs.other
             hooks = webhooks.hooks_of(thread, replace(window, since=FOREVER) if known else window)

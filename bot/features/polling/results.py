@@ -79,7 +79,8 @@ class ResultPoll:
         """The one that has waited longest; those of agents first, but not always, or the others would starve."""
         self._turn += 1
         is_fair_turn = self._turn % FAIR_TURN == 0
-        watches, due = dict[Target, _Watch](), []
+        watches = dict[Target, _Watch]()
+        due = []
         for target, changed, urgent in _targets(state, polls):
             watch = watches[target] = self._watches.get(target) or _Watch()
             quiet = (now - max(changed, watch.changed)) // SLOWING
@@ -91,8 +92,10 @@ class ResultPoll:
 
     async def read(self, work: Import, poll: RepositoryPoll, target: Target) -> None:
         """Raises Outage."""
-        watch, now = self._watches[target], work.context.now
-        ref, watch.asked = target.commit or reader.segment(poll.default_branch), now
+        watch = self._watches[target]
+        now = work.context.now
+        ref = target.commit or reader.segment(poll.default_branch)
+        watch.asked = now
         await self._read_list(work, poll, target, ci.statuses_of(ref))
         checks = await self._read_list(work, poll, target, ci.checks_of(ref))
         watch.note_jobs([check for check in checks or () if check.app and check.app.is_actions])
@@ -123,12 +126,15 @@ class ResultPoll:
         self, work: Import, poll: RepositoryPoll, target: Target, kind: ChangeList[Any]
     ) -> list[Any] | None:
         """Only a list with one page keeps its ETag. That of a branch's runs is cut after its first page."""
-        watch, branch = self._watches[target], "" if target.commit else poll.default_branch
+        watch = self._watches[target]
+        branch = "" if target.commit else poll.default_branch
         known = watch.etags.get(kind.name, "")
         first = kind.call(work.access, work.home.snapshot.name)
         is_endless = "branch" in dict(kind.query)
         call: Call | None = replace(first, etag=known)
-        entries, hooks, etags = list[Listed[Any]](), list[Hook](), []
+        entries = list[Listed[Any]]()
+        hooks = list[Hook]()
+        etags = []
         while call is not None:
             answer = reader.spoken(await work.ask(call), kind.name)
             if answer.status in (304, 404, 409, 422):  # unchanged, or there is no such commit

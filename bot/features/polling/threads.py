@@ -41,7 +41,8 @@ class Threads:
                 thread.events.append(event)
 
     async def editors(self) -> dict[str, Edit | None]:
-        work, edits = self._work, dict[str, Edit | None]()
+        work = self._work
+        edits = dict[str, Edit | None]()
         nodes = [node for thread in self.all.values() for node in thread.to_ask() if node]
         for start in range(0, len(nodes), changes.MOST_NODES):
             call = changes.editors_call(work.access, nodes[start : start + changes.MOST_NODES])
@@ -58,7 +59,8 @@ class Threads:
 
 async def complete(work: Import, thread: Thread, since: Instant) -> None:
     """Fetch what only the API of pull requests shows, and find out what is new."""
-    read, item = thread.read, IssueId(work.repo, thread.read.number)
+    read = thread.read
+    item = IssueId(work.repo, thread.read.number)
     if read.kind is ItemKind.PULL_REQUEST:
         outcome = await work.ask(changes.pull_call(work.access, work.ref(read.number)))
         thread.pull = reader.if_present(outcome, Json, "a pull request")
@@ -87,7 +89,8 @@ def _leave_out_carried(work: Import, thread: Thread) -> None:
 
 def leave_out_known(work: Import, thread: Thread) -> None:
     """Beside webhooks: drop what the state shows already, so that it is not logged a second time."""
-    state, item = work.state, IssueId(work.repo, thread.read.number)
+    state = work.state
+    item = IssueId(work.repo, thread.read.number)
     stored = work.context.history.comments_at(item)
 
     def is_known(comment: Written) -> bool:
@@ -138,7 +141,8 @@ async def _reviews(work: Import, thread: Thread, since: Instant) -> list[Written
         reviews = await listing.whole(work.ask, call, read)
     except NotOffered:
         return []
-    written, dismissed = [], thread.dismissed
+    written = []
+    dismissed = thread.dismissed
     for listed in reviews:
         if listed.read.submitted_at is None or not (listed.read.body or listed.read.verdict):
             continue
@@ -157,7 +161,9 @@ def _is_requested(work: Import, pull: IssueId, review: Written) -> bool:
 
 
 def _differences(work: Import, thread: Thread) -> Differences:
-    state, words, read = work.state, work.context.words, thread.read
+    state = work.state
+    words = work.context.words
+    read = thread.read
     item = IssueId(work.repo, read.number)
     known = state.items.get(item)
     if known is None:

@@ -16,7 +16,8 @@ def rank_repositories(state: State) -> dict[RepoId, int]:
     Those of an issue's plans and blockers follow its own at once, so that the best issue can start early.
     Blocked issues follow the ready ones: their blockers may have ended meanwhile.
     """
-    work, claims = for_readers(state, None), CLAIMS.of(state)
+    work = for_readers(state, None)
+    claims = CLAIMS.of(state)
     running = sorted(claims, key=lambda item: (claims[item].until is None, item))
     backlog = sort_out(open_items(work), work)
     waiting = [*(rank.item for rank in backlog.ready), *sorted(backlog.having(Status.BLOCKED))]

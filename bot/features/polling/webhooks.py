@@ -158,7 +158,8 @@ def hooks_of(thread: Thread, window: Window) -> list[Hook]:
 
 def rest_of(thread: Thread, hooks: list[Hook], window: Window) -> Iterator[Hook]:
     """One more payload if ``hooks`` leave a difference. Neither ecos's acts nor listed comments update an item."""
-    differs, edit = thread.differs, window.edits.get(thread.item.read.node_id)
+    differs = thread.differs
+    edit = window.edits.get(thread.item.read.node_id)
     shown = any(_id(hook.payload.get("sender")) != window.me for hook in hooks if not hook.listed)
     marked = any(hook.event in ("issues", "pull_request") for hook in hooks)
     own_edit = edit and _id(edit.by) == window.me and edit.at + SAME_ACT >= thread.read.updated_at
@@ -226,7 +227,9 @@ def envelope(home: RepositorySnapshot, installation: int, default_branch: str) -
 
 def _text(thread: Thread, window: Window) -> Iterator[Hook]:
     """A new item whose commands must not run counts as edited. A text that ecos edited last is its author's."""
-    read, node, author = thread.read, thread.item.read.node_id, thread.item.json.get("user")
+    read = thread.read
+    node = thread.item.read.node_id
+    author = thread.item.json.get("user")
     edit = window.edits.get(node)
     editor = edit.by if edit is not None and _id(edit.by) != window.me else None
     rewritten: Json = {"action": "edited", "sender": editor or author, "changes": {"body": {}}}
@@ -292,7 +295,8 @@ def _dismissals(thread: Thread) -> Iterator[Hook]:
 
 def _comment(thread: Thread, comment: Written, window: Window) -> Hook:
     """The payload of an edit has no earlier text, so none of its commands run."""
-    edit, author = window.edits.get(comment.node), comment.json.get("user")
+    edit = window.edits.get(comment.node)
+    author = comment.json.get("user")
     edited = edit is not None if comment.node in window.edits else comment.may_be_edited
     event, holder = _EVENTS[comment.kind]
     review = comment.kind is CommentKind.REVIEW
@@ -309,7 +313,8 @@ def _comment(thread: Thread, comment: Written, window: Window) -> Hook:
         payload["review"] = comment.json | {"updated_at": comment.json["submitted_at"]}
     name = f"comment/{comment.id}@{at or 0}" if edited else f"comment/{comment.id}"
     is_old = comment.created_at < max(window.commands, thread.arrived)
-    listed, unread = is_old and not edited, edited and not is_old
+    listed = is_old and not edited
+    unread = edited and not is_old
     return Hook(name, at or comment.created_at, event, payload, listed, unread)
 
 

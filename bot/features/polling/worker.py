@@ -41,7 +41,8 @@ from bot.state.imports import SCANS
 from bot.state.pending import is_ahead
 from bot.vocabulary import HOUR, Duration, InstallationId, Instant, RepoId
 
-BEGAN, MARK = f"{PREFIX}began", f"{PREFIX}complete"
+BEGAN = f"{PREFIX}began"
+MARK = f"{PREFIX}complete"
 """The keys of the entries that say when polling first started, and up to when all changes are in the log."""
 AT_ONCE = 4
 """Repositories that are read at the same time."""
@@ -118,7 +119,8 @@ class Poller(FeatureWorker):
 
     async def _begin(self) -> None:
         """After a scan, the import reads what changed since. Beside webhooks, a day is looked at again."""
-        context, pace = self._context, self._pace
+        context = self._context
+        pace = self._pace
         if not context.history.by_key(BEGAN):
             scanned = SCANS.of(context.state) and not pace.beside_webhooks
             upto = context.now if scanned else context.state.reconciled
@@ -136,7 +138,8 @@ class Poller(FeatureWorker):
             await context.propose(Reconciled(context.state.reconciled), MARK)
         for repo in sorted(self._in_state()):
             self._add(repo, self._since)
-        context.contact.check, context.contact.polled = self._doubt, self._polled_at
+        context.contact.check = self._doubt
+        context.contact.polled = self._polled_at
         context.watch(lambda state: state.repositories, self._check)
         context.scheduler.start(self._compare("relations", pace.relations, self._relations))
         context.scheduler.start(self._compare("deletions", pace.deletions, self._deletions))
@@ -148,10 +151,13 @@ class Poller(FeatureWorker):
 
     async def _list(self) -> None:
         """Read the repositories, have the survey log what changed in them, and plan the polls."""
-        context, listed = self._context, dict[RepoId, PushedRepository]()
-        call, read = reader.installations_call(), reader.read_installations
+        context = self._context
+        listed = dict[RepoId, PushedRepository]()
+        call = reader.installations_call()
+        read = reader.read_installations
         installations = of_the_ecosystem(await listing.whole(self.send, call, read), context.state)
-        first, missing = self._listing is None, self._in_state()
+        first = self._listing is None
+        missing = self._in_state()
         for installation in installations:
             call = reader.installation_repositories_call(installation.id)
             try:
@@ -214,7 +220,8 @@ class Poller(FeatureWorker):
 
     async def _serve(self, listed: dict[RepoId, PushedRepository], *, first: bool) -> None:
         """One that is not listed keeps how far it was read, until the survey has removed it."""
-        context, in_state = self._context, self._in_state()
+        context = self._context
+        in_state = self._in_state()
         for repo in sorted(self._served.keys() - listed.keys()):
             context.freshness.note_unlisted(repo)
             if repo in in_state:
@@ -231,7 +238,8 @@ class Poller(FeatureWorker):
                     since = min(since, Instant(home.absence.read_until - self._pace.overlap))
                 served = self._add(repo, since)
                 served.listed = shown
-            before, served.listed = served.listed, shown
+            before = served.listed
+            served.listed = shown
             served.poll.default_branch = shown.default_branch
             if shown.archived:
                 context.contact.failing.pop(repo, None)
@@ -249,7 +257,8 @@ class Poller(FeatureWorker):
         if wake and len(planned) > AT_ONCE and not self._pace.beside_webhooks:
             self._ranks = rank_repositories(self._context.state)
         for repo in sorted(planned, key=self._rank):
-            served, turns = self._served[repo], planned[repo]
+            served = self._served[repo]
+            turns = planned[repo]
             if wake:
                 served.again = Instant(0)
             if wake or turns != served.turns or served.wake.until is None:
@@ -263,7 +272,8 @@ class Poller(FeatureWorker):
 
     def _is_polled(self, repo: RepoId) -> bool:
         """Not before the state has its name as listed: the former one may be another repository's by now."""
-        state, served = self._context.state, self._served.get(repo)
+        state = self._context.state
+        served = self._served.get(repo)
         if served is None or served.listed is None or not self._is_known(served.listed):
             return False
         return can_change(repo, state)
@@ -276,7 +286,8 @@ class Poller(FeatureWorker):
         return context.now < self._listed_at + 2 * self._pace.repositories
 
     async def _keep_polling(self, repo: RepoId, served: _Served) -> None:
-        context, failures = self._context, 0
+        context = self._context
+        failures = 0
         while self._served.get(repo) is served:
             behind = served.is_outdated or self._is_behind(repo)
             due = max(Instant(0) if behind else served.poll.due(served.turns), served.again)
@@ -304,7 +315,8 @@ class Poller(FeatureWorker):
             self._reading += 1
         try:
             if self._may_ask() and self._is_polled(repo):
-                before, began = served.poll.changed, self._context.now
+                before = served.poll.changed
+                began = self._context.now
                 served.is_outdated = False
                 await served.poll.poll(served.turns)
                 if served.poll.changed > before and served.turns.items != self._pace.active:
@@ -367,14 +379,16 @@ class Poller(FeatureWorker):
         known = list_own_changes(context.state)
         while True:
             await changed.wait()
-            before, known = known, list_own_changes(context.state)
+            before = known
+            known = list_own_changes(context.state)
             for repo in sorted({pull.repo for pull, _ in known - before} & self._served.keys()):
                 self._served[repo].is_outdated = True
                 self._served[repo].wake.set()
 
     async def _read_results(self) -> None:
         """One commit in each active interval, so they take at most 12 requests a minute."""
-        context, results = self._context, self._results
+        context = self._context
+        results = self._results
         while True:
             await context.scheduler.sleep_until(Instant(context.now + self._pace.active))
             if not context.state.links_of or not self._may_ask() or self._is_saving():
@@ -389,7 +403,8 @@ class Poller(FeatureWorker):
 
     async def _deletions(self, repo: RepoId) -> None:
         """It then pauses for as long as its requests take at the rate of :data:`COMPARING`."""
-        context, began = self._context, self._context.now
+        context = self._context
+        began = self._context.now
         await comparing.deletions(self._work(repo))
         used = sum(at >= began for at in self._counted)
         gap = min(self._pace.deletions, HOUR) // COMPARING

@@ -37,7 +37,9 @@ class PlanSummary:
     """
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
-        self.item, self._audience, work = item, audience, audience.work
+        self.item = item
+        self._audience = audience
+        work = audience.work
         self.progress = progress(item, work)
         self.open_tasks = list_open_tasks(item, work)
         by_status = sort_out(scope(item, work), work)
@@ -83,7 +85,8 @@ class PlanSummary:
 
     def ended(self, end: Status) -> Pieces:
         """The pieces that ended as ``end``, the newest first, each with only its items that have this status."""
-        work, since = self._audience.work, self._audience.since
+        work = self._audience.work
+        since = self._audience.since
         pieces = (
             tuple(item for item in one.items if work.end(item) is end)
             for one in self.progress.ended(end)
@@ -100,10 +103,12 @@ class RollupData(PlanSummary):
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
         super().__init__(item, audience)
-        links, counted = audience.shown(item), self.progress.items
+        links = audience.shown(item)
+        counted = self.progress.items
         near = {other_end(link, item): link for link in reversed(links)}
         mentions = {other_end(link, item) for link in audience.shown(item, confirmed=False)}
-        listed, native = counted.union(self.open), _native(item, links)
+        listed = counted.union(self.open)
+        native = _native(item, links)
         self.related = {one: link for one, link in near.items() if one not in listed}
         self.mentions = tuple(sorted(mentions - near.keys()))
         self.failing = _failing(counted & near.keys(), near, audience)

@@ -69,7 +69,8 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
 
 def _taken(changed: Changes) -> Iterator[IssueId]:
     """The issues whose holder or stage changed."""
-    before, after = changed.before, changed.after
+    before = changed.before
+    after = changed.after
     items = {one for pull in changed.faces for one in closed_by(pull, after)}
     for holding in (*HOLDING, *HOLDS):
         items.update(holding.changed(before, after))

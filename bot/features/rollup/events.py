@@ -18,7 +18,8 @@ def _progressed(step: Transition) -> Iterator[Change]:
     """One change for each repository whose numbers changed; a reader gets the first that it may see."""
     found = work_step(step)
     for item in _plans(found.items, found.after):
-        before, sums = _counts(item, found.before), _counts(item, found.after)
+        before = _counts(item, found.before)
+        sums = _counts(item, found.after)
         changed = [
             repo
             for repo in sorted({*before["total"], *sums["total"]})
@@ -40,7 +41,8 @@ def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
 
     A repository that is hidden now gets the difference that seeing it makes.
     """
-    state, found = work.state, progress(plan, work)
+    state = work.state
+    found = progress(plan, work)
     known = {one.repo for one in work.consulted} & {*state.repositories}
     others = (state.repositories[one].snapshot for one in known - {plan.repo})
     hidden = {one.id for one in others if one.visibility is not Visibility.PUBLIC}

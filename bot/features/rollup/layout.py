@@ -30,7 +30,8 @@ ROWS = 10
 """Rows of each list that are shown at once; the others are folded."""
 SHARE = 3_500
 """Code points of the folded rows of each list, at most; all together stay below the 65,536 that GitHub allows."""
-TITLE, SHORT_TITLE = 80, 50
+TITLE = 80
+SHORT_TITLE = 50
 """Code points of a title or task, at most; the short ones are for the table, so that it is no wider than a comment."""
 WORKFLOW = 30
 """Code points of a workflow's name, at most."""
@@ -57,7 +58,8 @@ def roll_up(
         return proposal
     say = TEXTS[audience.language]
     ticked = audience.tasks(item, [task for task in shown.progress.tasks if task.ticked])
-    done, dropped = shown.progress.done, shown.progress.dropped
+    done = shown.progress.done
+    dropped = shown.progress.dropped
     parts = (
         _head(shown, audience, say, changed or audience.now or audience.state.recorded_at),
         _own_status(item, audience, say),
@@ -171,7 +173,8 @@ def _run(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
 
 def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
     """The cycles among the items shown here: whatever changes them changes the roll-up, too."""
-    inside, work = {shown.item, *shown.open, *shown.related}, audience.work
+    inside = {shown.item, *shown.open, *shown.related}
+    work = audience.work
 
     def names(path: Path) -> str:
         names = Markdown(" → ").join(map(audience.name, path[:IN_CYCLE]))
@@ -197,7 +200,8 @@ def _with_reasons(title: str, items: Sequence[IssueId], audience: Audience, say:
 
 def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
     """The progress of an inner plan, and the reasons that the row does not show otherwise."""
-    work, lines = audience.work, list[Markdown]()
+    work = audience.work
+    lines = list[Markdown]()
     if work.work_of(item) or item in work.masters:
         inner = progress(item, work)
         lines += [say.inner(done=inner.done, total=inner.total)] if inner.total else []
@@ -225,7 +229,8 @@ def _ready(shown: RollupData, audience: Audience, say: Macros) -> str:
 def _done(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
     for items in shown.ended(Status.DONE):
         last = max(items, key=audience.since)
-        merged, at = audience.state_of(last) is ItemState.MERGED, audience.since(last)
+        merged = audience.state_of(last) is ItemState.MERGED
+        at = audience.since(last)
         yield f"- {_piece(items, audience, say)} · {say.ended(merged=merged, at=day(at) if at else '')}"
 
 
@@ -280,7 +285,8 @@ def _graph(shown: RollupData, audience: Audience, say: Macros) -> str:
         more = {**nodes, wait.item: None, **dict.fromkeys(wait.blockers[:BLOCKERS])}
         if len(more) > DRAWN:
             break
-        nodes, drawn = more, drawn + 1
+        nodes = more
+        drawn = drawn + 1
     if not nodes:
         return ""
     needed = ((one, by.item) for one in nodes for by in audience.work.blockers(one))

@@ -78,10 +78,8 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
 
 def rested(action: Refresh, context: Context) -> Instant:
     """Leaves a gap after the last write, so that further changes are written together."""
-    own, rendered = (
-        context.state.own.get((action.item, action.aspect)),
-        context.rendered_at.get(action),
-    )
+    own = context.state.own.get((action.item, action.aspect))
+    rendered = context.rendered_at.get(action)
     if own is None and _awaits_import(action.item, context):
         return Instant(context.now + LOOK_AGAIN)
     gaps = (own.at if own else None, context.limits.roll_up_gap), (rendered, RENDER_GAP)
@@ -94,10 +92,12 @@ def _awaits_import(item: IssueId, context: Context) -> bool:
 
     It does not wait for an import that GitHub keeps refusing, or that has stalled.
     """
-    state, now = context.state, context.now
+    state = context.state
+    now = context.now
     if not state.imports or item != adoption.proposal(state):
         return False
-    at, delays = state.repositories[item.repo].installation, context.delays.at(now)
+    at = state.repositories[item.repo].installation
+    delays = context.delays.at(now)
     running = [
         repo
         for repo in imports.first_imports(state)

@@ -23,7 +23,10 @@ PAUSE = Duration(60_000)
 def aged(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, SessionDue):
         return NOTHING
-    item, name, state, now = inbound.item, inbound.session, situation.known, situation.now
+    item = inbound.item
+    name = inbound.session
+    state = situation.known
+    now = situation.now
     session = SESSIONS.of(state).get(name)
     if session is None or session.item != item or now < _next_time(session):
         return NOTHING
@@ -63,7 +66,9 @@ class AgeWatcher(FeatureWorker):
 
     async def _look_at(self, name: SessionId) -> None:
         """Texts are erased before the session is deleted: after that, the next leader would not find them."""
-        context, state, now = self._context, self._context.state, self._context.now
+        context = self._context
+        state = self._context.state
+        now = self._context.now
         session = SESSIONS.of(state).get(name)
         if session is None or now < _next_time(session) or self._is_awaited(name):
             return

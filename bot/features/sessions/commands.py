@@ -14,7 +14,8 @@ from bot.record.session import NoteKind, SessionId
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission
 
-CREATE, RESTORE = "create-distributed", "restore-from-events"
+CREATE = "create-distributed"
+RESTORE = "restore-from-events"
 NOTING = tuple(one.value for one in NoteKind)
 ASKING = ("show", "list", RESTORE)
 _VERBS = (CREATE, "join", "close", *NOTING, *ASKING)
@@ -87,7 +88,8 @@ def _take(filling: Filling, word: Word) -> dict[str, object]:
 
 def _text(filling: Filling) -> Remark | None:
     """The rest of the line as it was typed, without ``--issue <item>`` at either end, and without quotes around it."""
-    words, line = filling.words[filling.at :], filling.line
+    words = filling.words[filling.at :]
+    line = filling.line
     if words and _is_issue(words[0]):
         _take(filling, words[0])
         words = filling.words[filling.at :]
@@ -96,7 +98,8 @@ def _text(filling: Filling) -> Remark | None:
     if not words:
         return None
     filling.at += len(words)
-    start, end = words[0].start - line.start, words[-1].end - line.start
+    start = words[0].start - line.start
+    end = words[-1].end - line.start
     if len(words) == 1 and (quoted := _QUOTED.fullmatch(line.words, start, end)):
         start, end = quoted.span(1)
     elif line.words.startswith(words[-1].stop, end):

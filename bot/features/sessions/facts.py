@@ -79,7 +79,8 @@ Changing = TypeVar(
 
 def _open(branch: State, fact: SessionOpened, index: Index, now: Instant) -> None:
     """A decision sees only the sessions of its own items, so another item may have the id."""
-    sessions, source = SESSIONS.of(branch), fact.source
+    sessions = SESSIONS.of(branch)
+    source = fact.source
     if fact.session in sessions:
         return
     new = Session(fact.item, fact.strategy, fact.replicas, index, now, source=source)
@@ -90,7 +91,8 @@ def _open(branch: State, fact: SessionOpened, index: Index, now: Instant) -> Non
 
 
 def _joined(old: Session, fact: SessionJoined, now: Instant) -> Session:
-    name, everybody = str(fact.by), {one.name: one for one in old.participants}
+    name = str(fact.by)
+    everybody = {one.name: one for one in old.participants}
     known = everybody.get(name, Participant(name, now))
     everybody[name] = replace(known, editors=known.editors + fact.editors)
     return replace(old, participants=tuple(everybody.values()))

@@ -64,10 +64,8 @@ def _answer(command: Session, speaker: Speaker, situation: Situation) -> Answer:
 
 
 def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -> Answer:
-    strategy, replicas = (
-        (command.sync_strategy or Strategy.EVENTUAL).lower(),
-        command.replicas or "1",
-    )
+    strategy = (command.sync_strategy or Strategy.EVENTUAL).lower()
+    replicas = command.replicas or "1"
     if strategy not in {*Strategy}:
         return Answer(SessionRefused(item, Reason.BAD_STRATEGY))
     if not (replicas.isdecimal() and 1 <= int(replicas) <= MOST_REPLICAS):
@@ -94,10 +92,8 @@ def _shown(command: Session, item: IssueId, name: SessionId, situation: Situatio
 
 def _change(command: Session, name: SessionId, speaker: Speaker, situation: Situation) -> Answer:
     session = SESSIONS.of(situation.known)[name]
-    item, verb = (
-        session.item,
-        SessionVerb.NOTE if command.verb in NOTING else SessionVerb(command.verb),
-    )
+    item = session.item
+    verb = SessionVerb.NOTE if command.verb in NOTING else SessionVerb(command.verb)
     call = SessionCalled(item, verb, name, holder_of(speaker, situation.known))
     if verb is SessionVerb.JOIN:
         return _done(call, SessionShown(item, name), situation)

@@ -15,7 +15,8 @@ def _tools(parts: Parts) -> "SessionTools":
     return parts[SessionTools]
 
 
-READS, FINAL = Effect.READS, Effect.IRREVERSIBLE
+READS = Effect.READS
+FINAL = Effect.IRREVERSIBLE
 
 CREATE = Tool(
     "session.create",

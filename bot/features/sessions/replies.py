@@ -30,7 +30,9 @@ from bot.text.escape import quoted
 from bot.text.templates import Markdown
 from bot.vocabulary import FOREVER, IssueId
 
-ROWS, SHARE, WIDTH = 20, 8_000, 1_000
+ROWS = 20
+SHARE = 8_000
+WIDTH = 1_000
 """At most: rows and code points of a list, and code points of a note or the pad."""
 
 
@@ -38,7 +40,8 @@ def _refused(message: SessionRefused, audience: Audience) -> str:
     audience.named.add(message.item.repo)
     if message.reason not in (Reason.NO_SESSION, Reason.CLOSED):
         return refusal(message, audience.language)
-    closed, option = message.reason is Reason.CLOSED, _option(message.item, audience)
+    closed = message.reason is Reason.CLOSED
+    option = _option(message.item, audience)
     return TEXTS[audience.language].how_to_create(closed=closed, option=option)
 
 
@@ -74,7 +77,8 @@ def _warnings(
 
 
 def _render(message: SessionReply, audience: Audience) -> str:
-    session, say = _session(message, audience), TEXTS[audience.language]
+    session = _session(message, audience)
+    say = TEXTS[audience.language]
     if session is None:
         return say.gone()
     parts = [
@@ -93,10 +97,12 @@ def _render(message: SessionReply, audience: Audience) -> str:
 
 
 def _shown(message: SessionShown, audience: Audience) -> str:
-    session, say = _session(message, audience), TEXTS[audience.language]
+    session = _session(message, audience)
+    say = TEXTS[audience.language]
     if session is None:
         return say.gone()
-    until, read = message.until or FOREVER, audience.prepared.get(message)
+    until = message.until or FOREVER
+    read = audience.prepared.get(message)
     logged = [one for one in session.logged if one.at <= until]
     kept = logged_notes(logged, audience.words)
     contents = read or Contents(kept)

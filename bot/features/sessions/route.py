@@ -29,11 +29,13 @@ from bot.webhooks.request_body import Refused
 
 PROTOCOL = "ecos"
 """Browsers cannot set headers, so they offer this subprotocol, and the token as a second one."""
-MOST, MOST_OF_ONE = 200, 20
+MOST = 200
+MOST_OF_ONE = 20
 """Connections to one replica: in all, and of one agent."""
 TIMEOUT = 5.0
 """Seconds for the log, and for a client to take its last message."""
-REFUSED, TRY_AGAIN = 4403, 1013
+REFUSED = 4403
+TRY_AGAIN = 1013
 """Close codes. After the first, y-websocket does not connect again."""
 GONE = (WebSocketDisconnect, WebSocketDisconnected)
 NO_TOKEN = "the agent's token is missing, wrong or revoked: `ecos agent add` makes one"  # noqa: S105

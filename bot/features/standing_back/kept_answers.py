@@ -92,7 +92,8 @@ def give_kept_answer(inbound: Inbound, situation: Situation) -> Decision:
 
 def _list_missing(kept: KeptAnswer, situation: Situation) -> Iterator[Action]:
     """List the actions that GitHub lacks. A thread that is muted or has had its replies gets none."""
-    seen, item = situation.observed.details.get(ReadLate), kept.origin.item
+    seen = situation.observed.details.get(ReadLate)
+    item = kept.origin.item
     if seen is None or (seen.earlier is not EarlierAnswer.NONE and not seen.lacks_reaction):
         return
     is_muted = silent_until(item, situation.known) > situation.now

@@ -38,7 +38,8 @@ def take_over(inbound: Inbound, situation: Situation) -> Decision:
     """Take over, and say so in a comment: its mark makes the other installation stand back."""
     if not isinstance(inbound, TakeOverAsked):
         return NOTHING
-    answered, rival = OperatorAnswered(()), find_rival(situation.known)
+    answered = OperatorAnswered(())
+    rival = find_rival(situation.known)
     if rival is None:
         return Decision((answered,))
     this_second = situation.now - situation.now % 1_000  # as GitHub dates a command

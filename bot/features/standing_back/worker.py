@@ -26,7 +26,8 @@ class RivalWatcher(FeatureWorker):
     """It needs polling, so the executor of a PBFT group has none."""
 
     async def run(self) -> None:
-        context, lookout = self._context, self._context.lookout
+        context = self._context
+        lookout = self._context.lookout
         if context.limits.polling is None:
             return
         if stands_back(context.state):
@@ -81,7 +82,8 @@ class RivalWatcher(FeatureWorker):
         home = context.state.meant(sighting.item.repo)
         if home is None or home.installation is None:
             return
-        item, mark = IssueId(home.snapshot.id, sighting.item.number), sighting.mark
+        item = IssueId(home.snapshot.id, sighting.item.number)
+        mark = sighting.mark
         news: TakeOverFound | RivalSeen
         if context.lookout.is_forgotten_take_over(mark):
             news = TakeOverFound(item, mark.took_over, mark.displaced)

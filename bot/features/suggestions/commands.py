@@ -38,7 +38,8 @@ def _search(message: RelatedShown, audience: Audience) -> Found:
 
 def _render(message: RelatedShown, audience: Audience) -> str:
     found: Found = audience.prepared.get(message) or _search(message, audience)
-    say, items = TEXTS[audience.language], audience.state.items
+    say = TEXTS[audience.language]
+    items = audience.state.items
 
     def shown(item: IssueId) -> bool:
         """It may have been hidden or deleted during the search."""
@@ -55,7 +56,8 @@ def _render(message: RelatedShown, audience: Audience) -> str:
     ]
     parts = ["\n".join((say.similar(), "", *rows)) if rows else say.nothing_similar()]
     if found.master and found.reason and shown(found.master):
-        name, title = audience.name(found.master), audience.title(found.master)
+        name = audience.name(found.master)
+        title = audience.title(found.master)
         if found.reason is Reason.LINKED:
             parts.append(say.own_master(name=name, title=title))
         else:

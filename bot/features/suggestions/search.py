@@ -45,7 +45,8 @@ class Search:
     """Over all that ``audience`` may see. A pair that somebody rejected is not found."""
 
     def __init__(self, audience: Audience) -> None:
-        self._audience, state = audience, audience.state
+        self._audience = audience
+        state = audience.state
         masters = filter(audience.readable, audience.work.masters)
         self._masters = {*filter(audience.open, masters)}
         self._rejected = {one.pair for one in VERDICTS.of(state).values() if not one.accepted}
@@ -91,7 +92,8 @@ class Search:
 
     def _previous(self, item: ItemSnapshot) -> IssueId | None:
         """The issue that the author opened last before ``item``, in its repository."""
-        items, order = self._audience.state.items, age_order(item)
+        items = self._audience.state.items
+        order = age_order(item)
         for number in range(item.id.number - 1, max(0, item.id.number - 1_000), -1):
             one = items.get(IssueId(item.id.repo, number))
             if one and one.kind is ItemKind.ISSUE and one.author.id == item.author.id:

@@ -62,7 +62,9 @@ VERDICTS = FeatureTable("verdicts", str, Verdict, lambda _, one: one.item, moved
 def judge(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, SuggestionAnswered):
         return NOTHING
-    item, link, by = inbound.item, inbound.link, inbound.by
+    item = inbound.item
+    link = inbound.link
+    by = inbound.by
     provenance = submitter(by, item.repo, situation)
     if not may_link(situation.known, item, other_end(link, item)):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))

@@ -59,7 +59,8 @@ def _nothing(message: NothingUndone, audience: Audience) -> str:
 
 def _choices(acts: tuple[Act, ...], item: IssueId, audience: Audience) -> Iterator[Markdown]:
     """The command for each of ``acts``, and what it is about. The other item is named only where it is needed."""
-    say, count = TEXTS[audience.language], Counter(act.what for act in acts)
+    say = TEXTS[audience.language]
+    count = Counter(act.what for act in acts)
     for act in acts:
         command = f"/ecos undo {act.what}"
         if act.link is not None and count[act.what] > 1:
@@ -139,7 +140,8 @@ def _undo(command: Undo, speaker: Speaker, situation: Situation) -> Answer:
 
 def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Reversal]:
     """Ecos's acts at ``item``, as far as they may be named there, newest first."""
-    known, where = situation.known, speaker.repository
+    known = situation.known
+    where = speaker.repository
     found = {
         act: row
         for row in REVERSALS.rows

@@ -189,7 +189,8 @@ async def _add_annotations(github: FeedbackReader, failure: Failure) -> Failure:
 
 async def _add_logs(github: FeedbackReader, failures: Sequence[Failure]) -> list[Failure]:
     """Add the logs of the first jobs that ran. A matrix often fails alike, so each failed step comes first once."""
-    first_jobs, other_jobs = dict[str | None, _Job](), list[_Job]()
+    first_jobs = dict[str | None, _Job]()
+    other_jobs = list[_Job]()
     for job in (failure.job for failure in failures if failure.job and failure.job.steps):
         if first_jobs.setdefault(job.failed_step, job) is not job:
             other_jobs.append(job)

@@ -34,7 +34,9 @@ def find_failed_step(log: str, started_at: datetime | None = None) -> list[str]:
     ``started_at``: when that step began. An error before it is of a step that was allowed to fail.
     """
     start_time = f"{started_at.astimezone(UTC):%Y-%m-%dT%H:%M:%S}" if started_at else ""
-    lines, errors, own_errors = list[str](), list[int](), list[int]()
+    lines = list[str]()
+    errors = list[int]()
+    own_errors = list[int]()
     for number, line in enumerate(log.split("\n")):
         stamp = _TIMESTAMP.match(line)
         text = line[stamp.end() :] if stamp else line

@@ -54,13 +54,15 @@ class _Sample:
         if error < 0 or not end or len(self._around_errors) > MOST_KEPT:
             return
         self._around_errors += self._mark_gap() + self._recent[:end]
-        self._recent, self._skipped = self._recent[end:], False
+        self._recent = self._recent[end:]
+        self._skipped = False
 
     def _skip_to(self, position: int) -> None:
         """Drop the recent lines that begin before ``position``."""
         if position > 0:
             start = self._recent.find(b"\n", position) + 1
-            self._recent, self._skipped = self._recent[start or position :], True
+            self._recent = self._recent[start or position :]
+            self._skipped = True
 
     def _mark_gap(self) -> bytes:
         return f"{GAP}\n".encode() if self._skipped else b""

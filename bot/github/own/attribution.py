@@ -116,7 +116,9 @@ class Attribution:
         """Remove the mark from a comment of ecos's account, and show it to the lookout. No other code sees it."""
         if not isinstance(body, str) or WRITER_SIGN not in body:
             return {}
-        comment, item, app = _read(shown, _Marked), item_of(shown), self.authorship.state().app
+        comment = _read(shown, _Marked)
+        item = item_of(shown)
+        app = self.authorship.state().app
         account = self.user or (app.user if app else None)
         if comment is None or not comment.issue_url or item is None or account is None:
             return {}
@@ -167,7 +169,8 @@ class Attribution:
         event = _read(shown, IssueEvent) if self._is_user(shown.get(field)) else None
         if event is None or (item := item_of(shown.get("issue"))) is None:
             return {}
-        at, what = instant(event.created_at), self.deeds.of_event(item, event)
+        at = instant(event.created_at)
+        what = self.deeds.of_event(item, event)
         deed = Deed(shown[field]["id"], what, at, at if event.event == "closed" else event.id)
         is_own = self._did(deed) or self._came_with_own_issue(event, shown["issue"])
         return dict.fromkeys(("actor", field), self._account()) if is_own else {}
@@ -181,7 +184,8 @@ class Attribution:
 
     def _reaction(self, path: str, shown: Json) -> Json:
         """Only those of the account in use: nobody can take back another's."""
-        reaction, where = _read(shown, Reaction), split(path)
+        reaction = _read(shown, Reaction)
+        where = split(path)
         if not (reaction and where and reaction.user and reaction.user.id == self.user):
             return {}
         what = self.deeds.reacted(*where, reaction.content)
@@ -192,7 +196,8 @@ class Attribution:
         edit = _read(node, _Edit)
         if edit is None:
             return {}
-        at, me = instant(edit.last_edited_at), self._account()
+        at = instant(edit.last_edited_at)
+        me = self._account()
         if not self._did(Deed(edit.editor.database_id, edited(edit.body), at, at)):
             return {}
         login = me["login"].removesuffix("[bot]")
@@ -214,7 +219,8 @@ class Attribution:
 
 def text_in(shown: object) -> Text | None:
     """A comment of a thread, or an issue. ecos writes no pull requests and no reviews."""
-    read, item = _read(shown, _Text), item_of(shown)
+    read = _read(shown, _Text)
+    item = item_of(shown)
     if read is None or item is None or not isinstance(shown, dict):
         return None
     if shown.get("pull_request") or "head" in shown:

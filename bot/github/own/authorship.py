@@ -92,7 +92,8 @@ class Authorship:
 
     def repository(self, name: RepoName) -> str:
         """What stands for a repository in the journal: if possible its id, which outlasts its name and its leaving."""
-        state, folded = self.state(), name.folded()
+        state = self.state()
+        folded = name.folded()
         return str(state.names.get(folded) or state.former.get(folded) or folded)
 
     def _has_its_id(self, text: Text) -> bool:
@@ -107,7 +108,8 @@ class Authorship:
 
     def _proves(self, text: Text, holder: Posted | None) -> bool:
         """Whether the seal shows that a text with an unknown id is ecos's."""
-        journal, seal = self.journal, text.seal
+        journal = self.journal
+        seal = text.seal
         if journal is None or seal is None or text.by not in journal.users:
             return False
         if holder is not None:  # a copy is younger; a transferred text keeps its time

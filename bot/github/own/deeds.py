@@ -45,7 +45,8 @@ class Deeds:
         """Nothing for a write of which GitHub shows no author later."""
         if (where := split(call.path)) is None:
             return []
-        (repo, place), body = where, call.body or {}
+        (repo, place) = where
+        body = call.body or {}
         deeds = [edited(body["body"])] if call.method == "PATCH" and "body" in body else []
         match place.split("/"):
             case [*_, "reactions"]:
@@ -91,7 +92,8 @@ class Deeds:
         self, method: str, near: tuple[IssueRef, str], far: tuple[object, str]
     ) -> list[str]:
         """Each end gets an event, which is named after the other end."""
-        verb, other = "added" if method == "POST" else "removed", self.issues.get(far[0])
+        verb = "added" if method == "POST" else "removed"
+        other = self.issues.get(far[0])
         if other is None:
             return []
         return [

@@ -49,7 +49,8 @@ class Lookout:
 
     def begin(self, identity: Identity, notify: Callable[[], None]) -> None:
         """Start with GitHub's next answer, and call ``notify`` after each new sighting."""
-        self._identity, self._notify = identity, notify
+        self._identity = identity
+        self._notify = notify
         self._started = Instant(0)
         self.unchecked.clear()
 

@@ -39,7 +39,8 @@ class Attributed:
         self._attribution = attribution
 
     async def send(self, call: Call) -> Outcome:
-        attribution, where = self._attribution, _text_place(call)
+        attribution = self._attribution
+        where = _text_place(call)
         if where and where[1] != "issues" and (mark := attribution.lookout.make_mark()):
             call = _add_mark(call, mark, where[0])
         if where and (created := attribution.inherited.get(where[1])) is not None:
@@ -88,7 +89,8 @@ class Sealing:
             if call.writes:
                 call = _sealed(call, self._attribution.authorship, self._githubs_time())
                 deeds = self._begin(call)
-            outcome, sent = await self._github.send(call), True
+            outcome = await self._github.send(call)
+            sent = True
             self._hear(call, outcome)
             self._end(call, outcome, deeds)
         except Outage as outage:
@@ -156,7 +158,8 @@ def _sealed(call: Call, authorship: Authorship, at: Instant) -> Call:
     """A comment that ecos keeps up to date gets no note: it says so by itself."""
     if (where := _text_place(call)) is None or call.body is None:
         return call
-    state, text = authorship.state(), call.body["body"]
+    state = authorship.state()
+    text = call.body["body"]
     home = state.meant(where[0])
     language = settings_for(state, home.snapshot if home else None).language
     note = "" if marks_kept(marker_of(text)) else str(TEXTS[language].note())

@@ -202,14 +202,16 @@ async def _write(task: Task) -> Success | Denied | Later:
         if not (isinstance(edited, Denied) and edited.status == 404):
             return edited
     notes = [_annotation(one) for one in run.annotations]
-    first, rest = notes[:MOST_ANNOTATIONS], notes[MOST_ANNOTATIONS:]
+    first = notes[:MOST_ANNOTATIONS]
+    rest = notes[MOST_ANNOTATIONS:]
     # the id says that the run is complete, so it comes with the last annotations
     body |= {"head_sha": run.commit, "output": output | {"annotations": first}}
     body["external_id"] = "" if rest else run.digest()
     path = f"{repository_path(task)}/check-runs"
     made = await ask(task, Call(task.installation, "POST", path, body=body), _read)
     while rest and isinstance(made, Success):
-        first, rest = rest[:MOST_ANNOTATIONS], rest[MOST_ANNOTATIONS:]
+        first = rest[:MOST_ANNOTATIONS]
+        rest = rest[MOST_ANNOTATIONS:]
         more = {
             "output": output | {"annotations": first},
             "external_id": "" if rest else run.digest(),

@@ -173,7 +173,8 @@ def _says(answer: Answer, words: str) -> bool:
 def _message(answer: Answer) -> str:
     """GitHub's message and the details in ``errors``, as one line that is safe to print."""
     body = answer.body if isinstance(answer.body, dict) else {}
-    message, errors = str(body.get("message") or ""), body.get("errors")
+    message = str(body.get("message") or "")
+    errors = body.get("errors")
     details = map(_detail, errors if isinstance(errors, list) else ())
     more = "; ".join(one for one in details if one not in message)
     joined = ": ".join(filter(None, (message, more)))

@@ -88,5 +88,6 @@ async def _find(task: Task) -> Success | Denied | Later:
 
 
 def _filed(task: Task, heard: Success, number: int) -> Performed:
-    again, details = settle_at(task, heard.at), Details(IssueFiled(number))
+    again = settle_at(task, heard.at)
+    details = Details(IssueFiled(number))
     return Performed(heard.status, request_id=heard.request_id, settle_at=again, details=details)

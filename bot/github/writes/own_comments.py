@@ -112,6 +112,7 @@ def read_comment(body: Any) -> SeenComment:
 
 def _seen(comment: ThreadComment) -> SeenComment:
     author = comment.user.id if comment.user else None
-    at, pinned = instant(comment.created_at), comment.pin is not None
+    at = instant(comment.created_at)
+    pinned = comment.pin is not None
     edited = comment.updated_at not in (None, comment.created_at)
     return SeenComment(CommentId(comment.id), at, author, comment.body or "", pinned, edited)

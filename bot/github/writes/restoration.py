@@ -26,7 +26,8 @@ async def restoration(task: Task) -> Result:
     seen = await read_body(task)
     if not isinstance(seen, Success):
         return failure(task, seen)
-    action, people = _action(task), with_plain_ends(without_sections(seen.body))
+    action = _action(task)
+    people = with_plain_ends(without_sections(seen.body))
     is_back = people == with_plain_ends(task.restored)
     if action.doubted:
         since = seen.at if task.tries.since is None else task.tries.since

@@ -117,7 +117,9 @@ class Nodes:
 
     async def close(self) -> None:
         """A connection that is in use closes when its call ends. The next call connects again."""
-        idle, self._idle, self._primaries = self._idle, {}, []
+        idle = self._idle
+        self._idle = {}
+        self._primaries = []
         for connections in idle.values():
             while connections:
                 await connections.pop().disconnect(nowait=True)

@@ -40,7 +40,8 @@ class Feed:
         self._folded = Notifier()
         self._progress = Notifier()
         self._at = State()
-        self._saved, self._saved_at = START, 0.0
+        self._saved = START
+        self._saved_at = 0.0
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Called with each entry that the replica folds, so that it is not folded twice."""
@@ -68,7 +69,8 @@ class Feed:
         """Raises Outage; it can then be run again."""
         await self._resume()
         while True:
-            end, upto = monotonic() + SLICE, self.state().applied
+            end = monotonic() + SLICE
+            upto = self.state().applied
             while self._at.applied < upto and monotonic() < end:
                 self._advance()
             if monotonic() > self._saved_at + SAVE:
@@ -85,7 +87,8 @@ class Feed:
         """Note how far the log is read, so that a start need not fold it again."""
         if self._saved < self._at.applied:
             self.store.add((), self._at.applied)
-            self._saved, self._saved_at = self._at.applied, monotonic()
+            self._saved = self._at.applied
+            self._saved_at = monotonic()
 
     async def _resume(self) -> None:
         saved = self.store.resume()
@@ -110,12 +113,14 @@ class Feed:
             key = self._history.page(START, 1)[0].entry.key.encode()
             made = records(step, changes, self._time(step), key, self._taken)
             self.store.add(made, after.applied)
-            self._saved, self._saved_at = after.applied, monotonic()
+            self._saved = after.applied
+            self._saved_at = monotonic()
             self.news.ring()
         self._at = after
 
     def _next(self) -> tuple[State, State, Payload | None]:
-        recent, at = self._recent, self._at
+        recent = self._recent
+        at = self._at
         while recent and recent[0][0].applied < at.applied:
             recent.popleft()
         if recent and recent[0][0].applied == at.applied:

@@ -43,7 +43,8 @@ async def unread(
     feed: Feed, access: Access, log: Log, grant: Grant, after: str | None
 ) -> tuple[list[dict[str, Any]], bool]:
     """The events, and whether there are more. Raises UserMistake or Outage."""
-    holder, events = holder_of(grant), list[Event]()
+    holder = holder_of(grant)
+    events = list[Event]()
     reader = Reader(feed, access, grant, holder=holder)
     await reader.seek(after or BEGINNING)
     before = replace(reader, position=feed.store.seen(holder))

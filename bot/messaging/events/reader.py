@@ -16,7 +16,8 @@ from bot.record.clients import Grant
 from bot.state.events import Change
 from bot.vocabulary import Index, RepoId
 
-BEGINNING, NOW = "0", "now"
+BEGINNING = "0"
+NOW = "now"
 
 
 class UnknownCursor(UserMistake):

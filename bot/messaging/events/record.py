@@ -42,7 +42,8 @@ class Record:
             name: sum(number for repo, number in numbers.items() if repo in seen)
             for name, numbers in change.sums.items()
         }
-        item, other = _renamed(self.item, state), self.other and _renamed(self.other, state)
+        item = _renamed(self.item, state)
+        other = self.other and _renamed(self.other, state)
         sequence = "{:012}-{:06}".format(*self.position) if visible is None else None
         data = dict(sorted({**change.data, **sums}.items()))
         return Event(self.id, change.type, self.time, item, other, data, sequence)
@@ -68,7 +69,8 @@ def records(
 def _item(step: Transition, item: IssueId) -> Item:
     home = step.after.repositories.get(item.repo) or step.before.repositories.get(item.repo)
     known = step.after.items.get(item) or step.before.items.get(item)
-    name, kind = str(home.snapshot.name) if home else "", known.kind if known else None
+    name = str(home.snapshot.name) if home else ""
+    kind = known.kind if known else None
     return Item(name, item.repo, item.number, kind, state_of(step.after, item))
 
 

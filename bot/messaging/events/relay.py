@@ -37,16 +37,20 @@ class Relay:
 
     async def run(self) -> None:
         """Raises Outage; it can then be run again."""
-        news, trim, last = self._reader.feed.news, monotonic(), await self._resume()
+        news = self._reader.feed.news
+        trim = monotonic()
+        last = await self._resume()
         while True:
-            seen, events = news.rung, await self._reader.read()
+            seen = news.rung
+            events = await self._reader.read()
             messages = [Message(one.id, CLOUD_EVENTS.write(one)) for one in events]
             if not await self._bus.publish(self._topic, last, messages):
                 last = await self._resume()
                 continue
             self.fault = None
             if events:
-                last, self._published = events[-1].id, True
+                last = events[-1].id
+                self._published = True
                 await asyncio.sleep(0)
             elif monotonic() >= trim:
                 await self._bus.trim(self._topic)

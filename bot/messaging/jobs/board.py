@@ -70,7 +70,8 @@ class Board:
     async def _take(self, asked: Take) -> Claimed:
         if asked.version != __version__:
             raise UserMistake(f"the bot is ecos {__version__}: install that on the worker, too")
-        taker, view = asked.taker, self.group.view
+        taker = asked.taker
+        view = self.group.view
         if view is not None and taker.member is not None:
             taker = replace(taker, repositories=view.repositories(taker.name))
         return Claimed(await self._dispatchers[asked.queue].claim(taker, asked.wait))

@@ -55,7 +55,10 @@ class _Run:
     awaited: "asyncio.Future[Any] | None" = None
 
     async def input(self, *, remote: bool) -> str | None:
-        job, self.bookings, self.questions, self.awaited = self.job, 0, 0, None
+        job = self.job
+        self.bookings = 0
+        self.questions = 0
+        self.awaited = None
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
@@ -75,7 +78,9 @@ class _Run:
             strict_json.MalformedJson
         ):  # its text may quote the answer, which must not get into the queue
             raise ValueError("a step does not fit the draft") from None
-        self.trouble, self.fault, self.model = decoded.trouble, decoded.fault, decoded.model
+        self.trouble = decoded.trouble
+        self.fault = decoded.fault
+        self.model = decoded.model
         if len(decoded.booked) > self.bookings:
             if decoded.booked[-1] != decoded.booked[-1].less(Spent()):
                 raise ValueError("a cost is negative")
@@ -109,7 +114,8 @@ class QueuedCrews:
         if run.model == "":  # the worker has no model, so steps of others do not count either
             return course.finished((), job.brief, None, None)
         if course.unfinished(run.job.done, job.brief) and run.fault is None:
-            run.trouble, run.fault = "the crew's job was dropped", CrewFault.BROKEN
+            run.trouble = "the crew's job was dropped"
+            run.fault = CrewFault.BROKEN
         finished = course.finished(run.job.done, job.brief, run.trouble, run.fault)
         return replace(finished, model=plain(run.model or "", LIMIT))
 
@@ -119,8 +125,10 @@ class QueuedCrews:
 
 def performer(crews: Crews, model: Model) -> Perform:
     async def perform(given: str, progress: Progress) -> Any:
-        order, steps = wire.read_order(given), list[str]()
-        booked, questions = list[Spent](), count(1)
+        order = wire.read_order(given)
+        steps = list[str]()
+        booked = list[Spent]()
+        questions = count(1)
         assert isinstance(order, wire.Start)
         if model.unpriced and order.job.allowance.micros < AMPLE:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")

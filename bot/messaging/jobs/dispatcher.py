@@ -107,7 +107,8 @@ class Dispatcher:
         self._expected = {one: end for one, end in self._expected.items() if one.member != member}
         for wanted in self._wanted.values():
             if wanted.member == member and wanted.lease is not None:
-                wanted.lost, wanted.lease = wanted.lease, None
+                wanted.lost = wanted.lease
+                wanted.lease = None
         self._changed.ring()
 
     async def claim(self, taker: Taker, wait: float) -> Assignment | None:
@@ -140,7 +141,8 @@ class Dispatcher:
         wanted = next((one for one in self._wanted.values() if one.lease == report.lease), None)
         if wanted is None:
             return False
-        stage, reason = report.stage, report.reason
+        stage = report.stage
+        reason = report.reason
         kept: GoOn = True
         try:
             if report.output is not None:
@@ -148,7 +150,8 @@ class Dispatcher:
             if not kept:
                 return False
         except ValueError as error:
-            stage, reason = Stage.FAILED, f"the worker's result is not valid: {error}"
+            stage = Stage.FAILED
+            reason = f"the worker's result is not valid: {error}"
         match stage:
             case Stage.WORKING:
                 return await self._queue.renew(report.lease) is not None and kept
@@ -191,7 +194,8 @@ class Dispatcher:
             )
             if job is None or (wanted := self._wanted.get(job.id)) is None:
                 return None
-            wanted.lease, wanted.member = job.lease, taker.member
+            wanted.lease = job.lease
+            wanted.member = taker.member
         self._changed.ring()
         given = await wanted.work.input(remote=taker.remote)
         if given is None:
@@ -204,7 +208,8 @@ class Dispatcher:
         """Remove jobs that nobody waits for, free those of an earlier process, add the missing. Dead ones stay."""
         if not self._group.leads:
             raise Outage(NEW_LEADER)
-        kept, jobs = set(), await self._queue.jobs()
+        kept = set()
+        jobs = await self._queue.jobs()
         if {(one.id, one.lease) for one in jobs} != {(one.id, one.lease) for one in self.listed}:
             await self._group.confirm()  # a new leader may have changed it
         for job in jobs:

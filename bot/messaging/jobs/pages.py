@@ -109,7 +109,8 @@ def performer(connect: Callable[[str, str], AbstractAsyncContextManager[GitHub]]
     """For a worker on another machine. ``connect`` takes the API's address and a token."""
 
     async def perform(given: Any, progress: Progress) -> Answer | None:
-        order, why = from_plain(_Order, given), "GitHub gave no token"
+        order = from_plain(_Order, given)
+        why = "GitHub gave no token"
         if order.token is not None:
             async with connect(order.api, order.token) as github:
                 outcome = await github.send(Call(None, "GET", order.path, order.query))

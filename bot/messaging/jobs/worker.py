@@ -101,7 +101,8 @@ class Worker:
                 self.tell(f"job {assignment.job}: {await self._work(assignment)}")
 
     async def _work(self, assignment: Assignment) -> str:
-        report, news = Report(assignment.lease), Notifier()
+        report = Report(assignment.lease)
+        news = Notifier()
         unheard: list[asyncio.Future[str | None]] = []
 
         def update(**changes: Any) -> Awaitable[str | None]:
@@ -111,11 +112,14 @@ class Worker:
             unheard.append(asyncio.get_running_loop().create_future())
             return unheard[-1]
 
-        task, seen = asyncio.create_task(self._perform(assignment, update)), news.rung
+        task = asyncio.create_task(self._perform(assignment, update))
+        seen = news.rung
         try:
             while True:
                 await news.wait(seen, assignment.interval / 1000)
-                sent, rung, count = report, news.rung, len(unheard)
+                sent = report
+                rung = news.rung
+                count = len(unheard)
                 try:
                     if not (answer := await self.source.report(sent)):
                         taken = sent.stage is Stage.WORKING

@@ -96,7 +96,8 @@ class ActionQueue:
 
     def _advance(self, target: str) -> None:
         """Offer the first action of ``target`` that is still to be done."""
-        queue, outbox = self._targets[target], self._state().outbox
+        queue = self._targets[target]
+        outbox = self._state().outbox
         while queue and queue[0] not in outbox:
             del self._target_of[queue.popleft()]
         if queue:

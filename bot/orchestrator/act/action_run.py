@@ -61,7 +61,8 @@ class ActionRun:
 
     async def _begin(self, call: Call) -> None:
         """Waits for the pacer first, so that little time passes between the log entry and ``call``."""
-        context, task = self.context, self.task
+        context = self.context
+        task = self.task
         while (ready := context.outgoing.reserve(call, self.background)) is not None:
             if ready > context.now + SHORT_WAIT:
                 raise NotYet(ready)
@@ -73,7 +74,9 @@ class ActionRun:
 
     async def log_start(self, *, content: bool) -> None:
         """Log that the action may be on GitHub from now on, and what its text names."""
-        context, task, self.began = self.context, self.task, True
+        context = self.context
+        task = self.task
+        self.began = True
         begun = Attempting(
             self.cause, task.id, context.term, task.names, context.now, task.titles, content
         )

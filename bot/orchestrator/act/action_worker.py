@@ -150,7 +150,8 @@ class ActionWorker:
 
     async def _inputs(self, action: Action) -> dict[Message, object]:
         """The sessions that a reply shows, and its searches. An unreadable session is reported, not waited for."""
-        found, context = dict[Message, object](), self._context
+        found = dict[Message, object]()
+        context = self._context
         for message in action.messages if isinstance(action, Reply) else ():
             row = wordings()[type(message)]
             if context.session and row.session:
@@ -169,7 +170,8 @@ class ActionWorker:
         self, action: ActionId, pending: Pending, me: UserId, inputs: Mapping[Message, object]
     ) -> Task | Instant | End:
         """The task to perform, the time to try again, or the result if no call is needed."""
-        context, state = self._context, self._context.state
+        context = self._context
+        state = self._context.state
         task = task_of(action, pending, me, context)
         if isinstance(task, str):
             return GivenUp(task, pending.uncertain)
@@ -191,7 +193,9 @@ class ActionWorker:
 
     async def _perform(self, task: Task, pending: Pending) -> None:
         """Make the calls, unless the pacer or a newer action prevents it."""
-        context, known, settling = self._context, self._context.state, pending.settle_at is not None
+        context = self._context
+        known = self._context.state
+        settling = pending.settle_at is not None
         background = row_of(task.action).urgency.background
         run = ActionRun(context, task, pending.cause, settling, background, self._lost)
         task = replace(task, send=run.send)
@@ -211,7 +215,8 @@ class ActionWorker:
             return
         except Exception as error:  # noqa: BLE001 whatever it is, the other actions go on
             park(context, error, "writing", task.action.item)
-            end, refused = GivenUp(_broke(error), run.began), None
+            end = GivenUp(_broke(error), run.began)
+            refused = None
         else:
             if isinstance(end, GivenUp) and end.status is None and context.since > since:
                 end = Postponed(end.reason, context.now, end.uncertain)  # it ran through a sleep
@@ -222,7 +227,8 @@ class ActionWorker:
 
     async def _swept_if_outdated(self, task: Task) -> None:
         """Request a sweep if something was hidden or corrected while the reply was being sent."""
-        item, state = task.action.item, self._context.state
+        item = task.action.item
+        state = self._context.state
         hidden = (task.names or task.titles) and hidden_in(item, state)
         if hidden or outdated(task.action, state):
             await self._context.propose(Received(SweepDue((item,))), f"told:{task.id}")

@@ -58,7 +58,8 @@ def _read_set(task: Task, state: State, status: int) -> str:
 
 def _place(item: IssueId, state: State) -> object:
     """Where ``item`` is, the App's permissions there as far as its installation says, and the item's kind and state."""
-    home, known = state.repositories.get(item.repo), state.items.get(item)
+    home = state.repositories.get(item.repo)
+    known = state.items.get(item)
     at = home.installation if home is not None else None
     account = state.installations.get(at) if at is not None else None
     return home, account, known and (known.kind, known.state)

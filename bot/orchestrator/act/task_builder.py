@@ -94,7 +94,8 @@ async def worded(task: Task, context: Context, inputs: Mapping[Message, object])
 
     ``None`` if it must be rendered again, since what may be shown changed meanwhile.
     """
-    state, item = context.state, task.action.item
+    state = context.state
+    item = task.action.item
     where = state.repositories[item.repo].snapshot
     audience = Audience(state, context.words, context.pages, where, context.now, prepared=inputs)
     if not (isinstance(task.action, Refresh) and context.is_slow(item)):
@@ -125,7 +126,8 @@ def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
     """An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an attempt
     dated in the future by a clock that was ahead; the time of the first attempt is then unknown.
     """
-    first, last = pending.first_attempt, pending.last_attempt
+    first = pending.first_attempt
+    last = pending.last_attempt
     if last is not None and (pending.attempting or is_ahead(last, context.now)):
         last = context.since if is_ahead(last, context.now) else max(last, context.since)
     since = pending.since or first

@@ -62,8 +62,10 @@ class ResponseCache:
 
 AT_ONCE = Duration(0)
 TOO_LARGE = "its decision is too large for one entry"
-GATHERING, DECIDING = "gathering", "deciding"
-QUICK_DISPUTES, DISPUTE_PAUSE = 6, Duration(4)
+GATHERING = "gathering"
+DECIDING = "deciding"
+QUICK_DISPUTES = 6
+DISPUTE_PAUSE = Duration(4)
 """Number and base pause of the quick retries of a disputed cause. The pause doubles, and no warning is logged."""
 OUT_OF_REACH_PAUSE = Duration(60_000)
 """How often a cause looks whether its repository is back. Until then GitHub would deny all rights there."""
@@ -167,7 +169,8 @@ class DecisionWorker:
 
     def _order_late_command(self, cause: str) -> None:
         """A command may build on one in another thread. In a backlog, no time lies between them."""
-        context, inbound = self._context, self._context.inbounds[cause]
+        context = self._context
+        inbound = self._context.inbounds[cause]
         if not self._has_commands(inbound) or context.now - inbound.comment.updated_at < LATE:
             return
         repo = inbound.item.id.repo
@@ -176,7 +179,8 @@ class DecisionWorker:
         self._last_late[repo] = ended
 
     async def _in_order(self, lane: Hashable) -> None:
-        context, causes = self._context, self._lanes[lane]
+        context = self._context
+        causes = self._lanes[lane]
         while causes:
             cause = causes[0]
             previous_ended, ended = self._late_turns.pop(cause, (None, None))
@@ -218,7 +222,8 @@ class DecisionWorker:
 
     async def _try(self, work: _Work) -> Duration | None:
         """Gather, decide, agree. Returns how long to wait before the next try, ``None`` once the outcome is logged."""
-        context, cause = self._context, work.cause
+        context = self._context
+        cause = work.cause
         source = source_of(work.inbound)
         if source and source.repository and context.state.is_out_of_reach(source.repository.id):
             return OUT_OF_REACH_PAUSE
@@ -234,7 +239,8 @@ class DecisionWorker:
         await context.locks.free(gathered.wanted)
         if context.now - began >= LATE and not (work.is_regathered or is_imported(work.inbound)):
             # The machine may have slept meanwhile, and then a command is late by now.
-            work.answers, work.is_regathered = ResponseCache(), True
+            work.answers = ResponseCache()
+            work.is_regathered = True
             return AT_ONCE
         waiting = context.state.waiting.get(cause)
         if waiting is None:  # with PBFT, a decision of the previous primary can still be committed
@@ -258,7 +264,8 @@ class DecisionWorker:
         return None
 
     async def _postponed(self, work: _Work, reason: str) -> Duration | None:
-        source, context = source_of(work.inbound), self._context
+        source = source_of(work.inbound)
+        context = self._context
         let_in = context.state.let_in(source.installation if source else None)
         if work.failures == 0:
             work.since = context.now
@@ -276,7 +283,9 @@ class DecisionWorker:
     def _disputed(self, work: _Work, reason: str) -> Duration:
         """The pause after the other PBFT replicas got another result. Usually they know a newer entry."""
         context = self._context
-        work.answers, work.targets, work.disputes = ResponseCache(), TARGET_LIMIT, work.disputes + 1
+        work.answers = ResponseCache()
+        work.targets = TARGET_LIMIT
+        work.disputes = work.disputes + 1
         if work.disputes <= QUICK_DISPUTES:
             return Duration(DISPUTE_PAUSE << work.disputes)
         why = f"the other replicas refuse its decision: {reason}"

@@ -115,7 +115,8 @@ async def gather(
     examined = any(_examined(heard.reading) for heard in heard_texts)
     if examined and (lacks := await _lacks(asking, own)) is not None:
         found.append(lacks if around.webhooks else Lacks(lacks.permissions))
-    commands, awaited = tuple(questions.commands), tuple(questions.awaited())
+    commands = tuple(questions.commands)
+    awaited = tuple(questions.awaited())
     times = around.began(), max(around.now(), state.recorded_at)
     asked = Asked(
         cause, inbound, commands, state, own, around.salt, app, awaited, questions.wanted, *times
@@ -209,7 +210,8 @@ async def _answer(
     asking: Asking, questions: Questions, own: InstallationId | None, remembered: Rights
 ) -> None:
     """Fetch the comment, the uncached rights and the repositories, then whatever depends on them."""
-    rights, names = questions.rights(remembered), questions.unknown_repositories()
+    rights = questions.rights(remembered)
+    names = questions.unknown_repositories()
     unclear = questions.unclear_comment()
     outcomes = await _ask(asking, (*unclear, *rights.values(), *names.values()), own)
     for outcome in outcomes[: len(unclear)]:

@@ -91,7 +91,8 @@ class Questions:
         self._comment = inbound.comment if isinstance(inbound, CommentWritten) else None
         self._state = state
         self._fetches_branches = isinstance(inbound, LookDue)
-        self._inputs, self._scans = inputs, app.scans
+        self._inputs = inputs
+        self._scans = app.scans
         self._imported = is_imported(inbound) and not isinstance(inbound, TextDue)
         self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
         self._actors: dict[Actor, None] = {}
@@ -124,7 +125,8 @@ class Questions:
 
     def ask_about(self, heard: ReadText) -> None:
         """Note what a new text requires: its author's right, and the items that it names."""
-        incoming, reading = heard.incoming, heard.reading
+        incoming = heard.incoming
+        reading = heard.reading
         says = reading.claims or reading.placed or reading.unread or reading.has_order
         if says and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
@@ -213,7 +215,8 @@ class Questions:
         return (comment_call(self._installation, self._where.name, at),)
 
     def learn_comment(self, outcome: Outcome) -> None:
-        known, stands = self._known_comment(), read_comment(outcome)
+        known = self._known_comment()
+        stands = read_comment(outcome)
         if known is not None and self._comment is not None and stands == self._words(known.text):
             self.overtaken = self._comment.id
 
@@ -257,7 +260,8 @@ class Questions:
 
     def learn_upstream_repository(self, name: RepoName, outcome: Outcome) -> None:
         """Outside the ecosystem only a public repository counts, and never one that took a known one's name."""
-        found, known = reader.read_repository(outcome), self._state.meant(name)
+        found = reader.read_repository(outcome)
+        known = self._state.meant(name)
         same = found is not None and (known is None or known.snapshot.id == found.id)
         if found and same and (found.visibility is Visibility.PUBLIC or self._is_ours(found.name)):
             self._repositories[name] = found
@@ -267,7 +271,8 @@ class Questions:
     def awaited(self) -> Iterator[Awaited]:
         """The stated dependencies of open items, as far as they were found."""
         for ref in dict.fromkeys(ref for _, refs in self._awaited for ref in refs):
-            home, seen = self._repository(ref.repo), self.items.get(ref)
+            home = self._repository(ref.repo)
+            seen = self.items.get(ref)
             installation = self._installation_for(ref)
             if home is not None and installation is not None and ref in self._refs:
                 known = self._state.items.get(IssueId(home.id, ref.number))
@@ -304,7 +309,8 @@ class Questions:
     def learn_item(self, ref: IssueRef, outcome: Outcome) -> None:
         if ref in self._padding:
             return
-        found, repository = reader.read_item(outcome), self._repository(ref.repo)
+        found = reader.read_item(outcome)
+        repository = self._repository(ref.repo)
         wanted = repository and IssueRef(repository.name.folded(), ref.number)
         stands = found and IssueRef(found.repository.folded(), found.number)
         if found is None or repository is None:
@@ -346,7 +352,8 @@ class Questions:
     def _await(
         self, mentions: Iterable[Mention], where: RepositorySnapshot | None, by: Actor | None
     ) -> None:
-        where, state = where or self._where, self._state
+        where = where or self._where
+        state = self._state
         refs = (
             name_lookup.foreign(one, where, state) or name_lookup.resolve(one, where, state)
             for one in mentions

@@ -71,7 +71,8 @@ async def look_up(
 async def _look_up_text(
     heard: ReadText, rights: Sequence[PermissionSeen], asked: Asked, asking: Asking
 ) -> ReadLate | None:
-    incoming, state = heard.incoming, asked.state
+    incoming = heard.incoming
+    state = asked.state
     where, installation = place_of(asked.inbound, state)
     if not heard.reading.placed or where is None or installation is None:
         return None
@@ -128,7 +129,8 @@ async def look_for_answer(kept: KeptAnswer, asked: Asked, asking: Asking) -> Rea
 
 
 async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
-    state, where = thread.asked.state, thread.home
+    state = thread.asked.state
+    where = thread.home
     commands = (placed.command for placed in heard.reading.placed)
     subjects = [subject_of(command) for command in commands if isinstance(command, Command)]
     watched: dict[IssueId, set[Hindrance]] = {}

@@ -29,7 +29,8 @@ def question(inbound: Inbound, state: State) -> tuple[Call, IssueRef] | None:
     """The call to make, and which issue must be in the answer if the relation exists."""
     if not isinstance(inbound, RelationChanged) or not contradicts(inbound, state):
         return None
-    source, target = ref_of(state, inbound.link.source), ref_of(state, inbound.link.target)
+    source = ref_of(state, inbound.link.source)
+    target = ref_of(state, inbound.link.target)
     home = state.repositories.get(inbound.link.source.repo)
     if source is None or target is None or home is None or home.installation is None:
         return None

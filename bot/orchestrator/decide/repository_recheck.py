@@ -19,7 +19,8 @@ from bot.vocabulary import InstallationId, RepoName
 async def await_return(asking: Asking, inbound: Inbound, state: State) -> None:
     """For a webhook from a removed repository: if the repository is back, raise Outage until a survey records it."""
     assert isinstance(inbound, Webhook), "nothing else comes from a repository that left"
-    home, installation = inbound.source.repository, inbound.source.installation
+    home = inbound.source.repository
+    installation = inbound.source.installation
     if home is None or installation is None or installation not in state.installations:
         return
     namesake = state.named(home.name)

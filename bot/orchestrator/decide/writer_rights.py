@@ -34,7 +34,8 @@ async def rights_in(
 
     If it is refused, a scan or a ``probe`` asks for the right of one ``writer``, to learn whether any can be seen.
     """
-    repository, installation = home.snapshot, home.installation
+    repository = home.snapshot
+    installation = home.installation
     assert installation is not None, "only what is installed is imported"
     call = collaborators_call(installation, repository.name)
     outcome = await send(call)

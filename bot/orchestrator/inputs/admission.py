@@ -66,7 +66,8 @@ def _is_followed(inbound: Inbound, state: State) -> bool:
 
 def _is_of_an_owner(inbound: Inbound, state: State) -> bool:
     """While no owner is known, any owner is admitted."""
-    listed, source = name_lookup.served(state), source_of(inbound)
+    listed = name_lookup.served(state)
+    source = source_of(inbound)
     if source is not None and _is_known(source.installation, listed, state):
         return True
     if isinstance(inbound, InstallationChanged):

@@ -32,8 +32,10 @@ def seen(inbound: Inbound, known: State, me: UserId) -> tuple[BodySeen, ...]:
         return ()
     if inbound.relayed:  # it counts as a person's edit right after the one that it is based on
         return (BodySeen(inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)),)
-    item, ours = inbound.item, inbound.source.sender.id == me
-    before, noted = known.items.get(item.id), item.id in known.bodies
+    item = inbound.item
+    ours = inbound.source.sender.id == me
+    before = known.items.get(item.id)
+    noted = item.id in known.bodies
     written = noted or writes_body(item.id, known)
     if before is None or not (ours or (written and inbound.rewritten)):
         return ()
@@ -84,7 +86,8 @@ def lost(inbound: Inbound, known: State, me: UserId, contents: Contents) -> tupl
     planned = [(one.replaced, one.words) for one in edits if one.seen.planned]
     if not ours or (ours[-1].replaced, ours[-1].words) in planned:
         return ()
-    stands, at = ours[-1].words, ours[-1].at
+    stands = ours[-1].words
+    at = ours[-1].at
     people = [one for one in edits if not one.seen.ours and one.at <= at]
     if stands is None or all(one.words != stands for one in people):
         return ()  # the edit that ecos read before it wrote is not known yet

@@ -213,7 +213,8 @@ def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[Incoming
 
 def is_bots_edit(written: ItemWritten, known: State, me: UserId) -> bool:
     """Tell whether a bot without rights edited the description of somebody else's pull request."""
-    item, editor = written.item, written.source.sender
+    item = written.item
+    editor = written.source.sender
     return (
         item.kind is ItemKind.PULL_REQUEST
         and written.change is ItemChange.EDITED
@@ -227,8 +228,10 @@ def _find_displaced(written: ItemWritten, known: State) -> IncomingText:
 
     Usually it is the known one. If not, webhooks came out of order, and it counts as the author's.
     """
-    item, origin = written.item, Origin(written.item.id)
-    known_item, statement = known.items.get(item.id), known.statements.get(origin)
+    item = written.item
+    origin = Origin(written.item.id)
+    known_item = known.items.get(item.id)
+    statement = known.statements.get(origin)
     before = known_item.body if known_item else None
     late = known_item is not None and known_item.updated_at > item.updated_at
     if late and statement is not None:
@@ -317,15 +320,18 @@ def _is_replaced(item: ItemSnapshot, known: State) -> bool:
 
 def _again(due: TextDue, known: State) -> tuple[IncomingText, ...]:
     """The text, if it is still in its place, with the author that is known."""
-    origin, item = due.origin, known.items.get(due.origin.item)
+    origin = due.origin
+    item = known.items.get(due.origin.item)
     statement = known.statements.get(origin)
     if item is None or (statement is not None and statement.text != due.text):
         return ()
     if statement is None and not origin.comment and item.body != due.text:
         return ()
-    by, at = due.by, due.at
+    by = due.by
+    at = due.at
     if statement is not None:
-        writer, at = statement.provenance, statement.at
+        writer = statement.provenance
+        at = statement.at
         bot = item.author.bot if writer.by == item.author.id else writer.login.endswith("[bot]")
         by = Actor(writer.by, writer.login, bot)
     return (IncomingText(origin, due.text, due.text, by, at, commands=False, owed=True),)
@@ -338,12 +344,14 @@ def _body(
     old = before.body if before else None
     if item.body == old and (old is None or not (rewriting or opening)):
         return ()  # the known text, or none
-    origin, late = Origin(item.id), before is not None and before.updated_at > item.updated_at
+    origin = Origin(item.id)
+    late = before is not None and before.updated_at > item.updated_at
     statement = known.statements.get(origin)
     owed = rewriting and (statement is None or statement.provenance.by != by.id)
     if (late or item.body == old) and not owed and not opening:
         return ()
-    at, new = item.updated_at, statement is None and item.id not in ENTRIES.of(known)
+    at = item.updated_at
+    new = statement is None and item.id not in ENTRIES.of(known)
     text = IncomingText(origin, item.body, old, by, at, opening, late, owed, unrecorded=new)
     return (replace(text, created=item.created_at) if opening else text,)
 

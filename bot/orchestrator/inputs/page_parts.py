@@ -24,7 +24,8 @@ def parts(page: PageListed) -> list[Part]:
 
 
 def texts(page: PageListed) -> list[TextDue]:
-    source, home = page.source, page.source.repository
+    source = page.source
+    home = page.source.repository
     assert home is not None, "a page lists one repository"
     return [TextDue(source, one.origin, one.text, one.by, one.at, home) for one in page.texts]
 

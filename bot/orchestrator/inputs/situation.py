@@ -201,7 +201,8 @@ def situation_of(
 ) -> Situation:
     """:func:`freeze` for a state that has not changed since ``looked``."""
     spoken = looked.look.spoken if looked.look else ()
-    heard, same = [], _same(*_titles(inbound, known), looked.contents)
+    heard = []
+    same = _same(*_titles(inbound, known), looked.contents)
     for incoming in spoken:
         if incoming.before is not None:
             same |= _same(incoming.text, incoming.before, looked.contents)
@@ -228,7 +229,8 @@ def hear(
     reading = looked.readings.get(incoming.text, SILENT) if incoming.text else SILENT
     if incoming.unrecorded and reading == SILENT:
         return None
-    contents, placed = looked.contents, _commands(incoming, reading, looked)
+    contents = looked.contents
+    placed = _commands(incoming, reading, looked)
     keys = frozenset(one.key for one in reading.placed) if reading.placed else _NO_KEYS
     stands = is_news(incoming, contents) and (
         observed is None or _same_words(incoming, contents) or not _overtaken(incoming, observed)

@@ -25,7 +25,8 @@ def shortfall(
 
 def leaves_out(heard: ReadText, where: RepositorySnapshot, situation: Situation) -> bool:
     """Whether the text names items that were not looked up, whether they exist or not."""
-    claims, known = heard.reading.claims, situation.known
+    claims = heard.reading.claims
+    known = situation.known
     if len(claims) <= FEWEST_TARGETS:
         return False
     asked = {seen.ref for seen in situation.observed.items}

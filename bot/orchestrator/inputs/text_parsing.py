@@ -38,7 +38,8 @@ def fetched(look: TextRequest, words: Callable[[TextId], str | None]) -> dict[Te
 def parsed(look: TextRequest, contents: Mapping[TextId, str]) -> ParsedTexts:
     readings = {}
     for text in unread(look, contents):
-        mute, pull = text in look.mute, text in look.pulls
+        mute = text in look.mute
+        pull = text in look.pulls
         content = without_notes(contents[text]) if mute and pull else contents[text]
         found = reading_of(
             content, look.grammar, plan=text in look.plans, description=text in look.bodies

@@ -48,7 +48,8 @@ def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterat
 
 def text_at(origin: Origin, state: State) -> TextDue | None:
     """The inbound to read the text at ``origin`` again, if ecos can ask for rights there."""
-    item, statement = state.items.get(origin.item), state.statements.get(origin)
+    item = state.items.get(origin.item)
+    statement = state.statements.get(origin)
     if item is None:
         return None
     home = state.repositories[item.id.repo]
@@ -78,7 +79,8 @@ def links(repo: RepoId, state: State) -> list[Link]:
 
 def made(link: Link, state: State) -> tuple[Call, IssueRef, RelationChanged] | None:
     """For a ``link`` that a person had made on GitHub: a call to check it, the issue to expect, and the inbound."""
-    by, items = state.away[link].native.by, state.items
+    by = state.away[link].native.by
+    items = state.items
     home, other = (state.repositories.get(end.repo) for end in (link.source, link.target))
     known = link.source in items and link.target in items
     if by is None or home is None or other is None or home.installation is None or not known:
@@ -111,7 +113,8 @@ def build_text_due(text: TextId, index: Index, state: State, history: Reading) -
     payload = codec.decode(entry.entry) if entry is not None else None
     if not isinstance(payload, Received):
         return None
-    incoming, written_in = brought(payload.inbound, text, state.app), spoken_in(payload.inbound)
+    incoming = brought(payload.inbound, text, state.app)
+    written_in = spoken_in(payload.inbound)
     if incoming is None or (incoming.mute and incoming.origin.comment) or written_in is None:
         return None
     home = state.repositories.get(incoming.origin.item.repo)

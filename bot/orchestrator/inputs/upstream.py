@@ -12,9 +12,11 @@ from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, IssueRef, Relation
 from bot.work.status import for_readers
 
-MOST, PER_TEXT = 200, 20
+MOST = 200
+PER_TEXT = 20
 """The most items that are followed at a time, and the most that one text or command can add."""
-OUTSIDERS_MOST, OUTSIDERS_PER_TEXT = 50, 3
+OUTSIDERS_MOST = 50
+OUTSIDERS_PER_TEXT = 3
 """The limits for writers without triage rights. The first counts all known upstream items, followed or not."""
 
 

@@ -14,8 +14,11 @@ _Update = CommentWritten | CommentDeleted | ItemWritten
 def activity(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, _Update):
         return NOTHING
-    state, item, at = situation.known, inbound.item.id, inbound.item.updated_at
-    known, imported = state.items.get(item), getattr(inbound, "imported", False)
+    state = situation.known
+    item = inbound.item.id
+    at = inbound.item.updated_at
+    known = state.items.get(item)
+    imported = getattr(inbound, "imported", False)
     if known is None or imported or inbound.source.sender.id == situation.me:
         return NOTHING
     if _is_remark(inbound, state):

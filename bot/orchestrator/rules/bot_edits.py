@@ -52,7 +52,8 @@ def keep_deleted_dependencies(
 
 
 def _is_bots_edit_of_comment(written: CommentWritten, known: State) -> bool:
-    item, editor = written.item, written.source.sender
+    item = written.item
+    editor = written.source.sender
     is_pull = item.kind is ItemKind.PULL_REQUEST
     return is_pull and written.edited and is_mute(editor, item.id.repo, known)
 

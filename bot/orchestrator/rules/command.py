@@ -65,7 +65,9 @@ def _corrected(origin: Origin, now: tuple[str, ...], situation: Situation) -> De
 
 def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation) -> Decision:
     """The commands of one text: 👀, one reply, and 🚀 or 😕."""
-    origin, text, new = heard.incoming.origin, heard.incoming.text, heard.reading.placed
+    origin = heard.incoming.origin
+    text = heard.incoming.text
+    new = heard.reading.placed
     is_first_version = heard.is_known and not heard.incoming.edited
     if not (heard.stands or is_first_version):
         # A mistake in a text that was edited since needs no answer.
@@ -103,7 +105,8 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     if messages and may_reply:
         # edits of a body run no commands, so its mistakes are not corrected there
         explains = not more and origin.comment and all(map(_failed, answers))
-        mistaken, counted = wrong if explains else (), _list_counted(digests, answers)
+        mistaken = wrong if explains else ()
+        counted = _list_counted(digests, answers)
         actions.append(Reply(origin.item, messages, mistaken, folds=True, counted=counted))
     elif messages:
         facts.append(ReplyWithheld(origin.item))
@@ -125,7 +128,8 @@ def _list_counted(digests: Sequence[str], answers: Sequence[Answer]) -> tuple[st
 def _make_speaker(
     heard: ReadText, text: TextId, repository: RepositorySnapshot, situation: Situation
 ) -> Speaker:
-    by, origin = heard.incoming.by, heard.incoming.origin
+    by = heard.incoming.by
+    origin = heard.incoming.origin
     provenance = Provenance(by.id, by.login, situation.right(by.id, repository.id))
     late_texts = situation.observed.details.every(ReadLate)
     late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
@@ -172,10 +176,12 @@ def _terminal(inbound: OperatorSpoke, situation: Situation) -> Decision:
 
 def _submitted(inbound: CommandSubmitted, situation: Situation) -> Decision:
     """The dashboard shows the answer, so the thread gets no reply."""
-    item, state = inbound.item, situation.known
+    item = inbound.item
+    state = situation.known
     if item not in state.items:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    by, where = submitter(inbound.by, item.repo, situation), state.repositories[item.repo].snapshot
+    by = submitter(inbound.by, item.repo, situation)
+    where = state.repositories[item.repo].snapshot
     speaker = Speaker(by, situation.now, TYPED, Origin(item), where, inbound.shown)
     meant = parse_line(inbound.words, name_lookup.grammar_of(state, situation.observed.app, None))
     answered = _answer(meant, speaker, situation)

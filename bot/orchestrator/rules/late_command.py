@@ -39,7 +39,9 @@ def refuse(command: Command, speaker: Speaker, situation: Situation) -> NotRun |
 
     One that ran before a restore runs again whatever its age, also at an item that was closed since: its links return.
     """
-    late, subject, name = speaker.late, subject_of(command), row_of(command).name
+    late = speaker.late
+    subject = subject_of(command)
+    name = row_of(command).name
     if late is None:
         return None
     if late.earlier is EarlierAnswer.FAILED and row_of(command).acting:

@@ -52,7 +52,8 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
         return Decision(tuple(_restored(situation.known)))
     if not situation.heard and not isinstance(inbound, CommentDeleted):
         return NOTHING
-    source, written_in = source_of(inbound), spoken_in(inbound)
+    source = source_of(inbound)
+    written_in = spoken_in(inbound)
     if source is None or source.repository is None or written_in is None:
         return NOTHING
     # the webhook of a deleted comment may be the first that brings a new body
@@ -64,7 +65,8 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
     for heard in situation.heard:
         if not heard.stands:
             continue
-        origin, reading = heard.incoming.origin, heard.reading
+        origin = heard.incoming.origin
+        reading = heard.reading
         named = [*_named(heard, inbound, where, situation.known)] if reading.claims else []
         evidence = tuple(_evidence(named, heard.incoming, situation.known))
         missing = tuple(_missing(named, origin.item, situation.known))
@@ -196,7 +198,8 @@ def _withdraw_comment(inbound: CommentDeleted, situation: Situation) -> list[Fac
 
 def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[LinkStatement, ...]:
     """Closing keywords count where GitHub reads them: in the description of a pull request."""
-    item, claims = item_of(inbound), heard.reading.claims
+    item = item_of(inbound)
+    claims = heard.reading.claims
     item = item or known.items.get(heard.incoming.origin.item)
     if item is None or item.kind is not ItemKind.PULL_REQUEST:
         return claims
@@ -247,7 +250,8 @@ def _evidence(
     named: list[tuple[LinkStatement, IssueId]], incoming: IncomingText, known: State
 ) -> Iterator[Evidence]:
     """If two names mean one item, a statement wins over a guess, and a guess over a plain mention."""
-    item, found = incoming.origin.item, dict[tuple[Link, int], Evidence]()
+    item = incoming.origin.item
+    found = dict[tuple[Link, int], Evidence]()
     typed = {other for claim, other in named if claim.relation is not Relation.RELATES}
     for claim, other in named:
         plain = claim.relation is Relation.RELATES

@@ -23,7 +23,8 @@ def partly(inbound: Inbound, situation: Situation) -> Decision:
     if source is None or source.repository is None or is_imported(inbound):
         return NOTHING
     for heard in situation.heard:
-        item, by = heard.incoming.origin.item, heard.incoming.by.id
+        item = heard.incoming.origin.item
+        by = heard.incoming.by.id
         if (
             not heard.reading.placed
             and leaves_out(heard, source.repository, situation)

@@ -47,7 +47,8 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
         return Decision(decision.facts)
     if _is_plain_comment(inbound, decision, situation.known):
         return decision
-    changed, actions = changes(inbound, situation.known, now.known), list[Action]()
+    changed = changes(inbound, situation.known, now.known)
+    actions = list[Action]()
     for last in LAST_RULES.rows:
         actions += last(inbound, situation, changed)
     return decision + Decision((), tuple(dict.fromkeys(actions)))

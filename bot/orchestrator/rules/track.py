@@ -70,7 +70,8 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             yield ItemRemoved(inbound.item)
         case ItemTransferred():
             # the ``opened`` webhook of the new issue describes it
-            home, to = inbound.repository, inbound.to.id if inbound.to else None
+            home = inbound.repository
+            to = inbound.to.id if inbound.to else None
             if home is not None and home.id not in situation.known.repositories:
                 yield RepositoryObserved(home, None)
             moved = to is not None
@@ -110,7 +111,8 @@ def _since(inbound: Inbound, item: ItemSnapshot) -> Instant | None:
 def _late_turn(inbound: Inbound, state: State) -> Iterator[Fact]:
     """A late webhook of a closing or reopening still tells since when the item has its state."""
     if isinstance(inbound, ItemWritten) and inbound.change in _TURNS:
-        item, known = inbound.item, state.items.get(inbound.item.id)
+        item = inbound.item
+        known = state.items.get(inbound.item.id)
         at = item.updated_at
         if (
             known
@@ -138,7 +140,8 @@ def _where(
 
     Its visibility is what GitHub shows now, or else the stricter one.
     """
-    repository, installation = source.repository, source.installation
+    repository = source.repository
+    installation = source.installation
     assert repository is not None, "only news of an installation concerns no single repository"
     known = situation.known.repositories.get(repository.id)
     same = known and (known.snapshot, known.installation) == (repository, installation)
@@ -197,9 +200,11 @@ def _item(item: ItemSnapshot, situation: Situation, since: Instant | None) -> It
 
 def _head(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
     """The head commit of an open pull request, unless a newer webhook reported another head or the closing."""
-    item, known = _as_fetched(written.item, situation), situation.known
+    item = _as_fetched(written.item, situation)
+    known = situation.known
     seen = situation.observed.details.get(HeadSeen)
-    commit, at = seen.commit if seen else written.head, written.item.updated_at
+    commit = seen.commit if seen else written.head
+    at = written.item.updated_at
     if commit is None or item.state is not ItemState.OPEN or known.heads.get(item.id) == commit:
         return
     before = known.items.get(item.id)
@@ -262,7 +267,8 @@ def _reach(changed: InstallationChanged, state: State) -> Iterator[Fact]:
     """Record which repositories went out of reach, and which returned. Another installation starts afresh."""
     listed = {repository.id for repository in changed.added}
     for repo in sorted({*listed, *changed.out_of_reach}):
-        home, reached = state.repositories.get(repo), repo in listed
+        home = state.repositories.get(repo)
+        reached = repo in listed
         if home and home.installation == changed.installation and home.is_out_of_reach is reached:
             yield ReachChanged(repo, reached)
 
@@ -270,14 +276,17 @@ def _reach(changed: InstallationChanged, state: State) -> Iterator[Fact]:
 def _account(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:
     """Record the account and whether it is suspended. A webhook older than the state does not change the latter."""
     known = situation.known.installations.get(changed.installation)
-    account, suspended, at = changed.account, changed.suspended, changed.at
+    account = changed.account
+    suspended = changed.suspended
+    at = changed.at
     if known is not None and changed.at < known.at:
         if suspended and not known.suspended:
             # it ended before ecos heard of it; what happened meanwhile is read once both are known
             for was, when in ((True, at), (False, known.at)):
                 yield InstallationObserved(changed.installation, known.id, known.login, was, when)
             return
-        suspended, at = known.suspended, known.at
+        suspended = known.suspended
+        at = known.at
     newer = changed.change is InstallationChange.CHANGED and known is not None and at > known.at
     if known is None or newer or (known.login, known.suspended) != (account.login, suspended):
         yield InstallationObserved(changed.installation, account.id, account.login, suspended, at)

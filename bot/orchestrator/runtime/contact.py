@@ -62,7 +62,8 @@ class Contact:
 
     def lose(self, why: str, now: Instant) -> None:
         """A refused token gets a warning of its own, since the user has to act."""
-        before, self.unreachable = self.unreachable, why
+        before = self.unreachable
+        self.unreachable = why
         self._held.clear()
         if before is None:
             self.lost_at = now

@@ -96,9 +96,13 @@ class Context:
         self.own = OwnEntries()
         self.pages = pages
         self.limits = limits
-        self.crews, self.session = ports.crews, ports.session
-        self.warn, self.library, self.as_user = ports.warn, ports.library, ports.as_user
-        self.lookout, self.copied_upto = ports.lookout, ports.copied_upto
+        self.crews = ports.crews
+        self.session = ports.session
+        self.warn = ports.warn
+        self.library = ports.library
+        self.as_user = ports.as_user
+        self.lookout = ports.lookout
+        self.copied_upto = ports.copied_upto
         self.fence: Fence | None = None
         self.since = Instant(0)
         self.inbounds: dict[str, Inbound] = {}
@@ -164,7 +168,8 @@ class Context:
 
     def resume(self, state: State, inbounds: dict[str, Inbound]) -> None:
         """Start from the state of the log; ``inbounds`` are those of its waiting causes."""
-        self.state, self.inbounds = state, inbounds
+        self.state = state
+        self.inbounds = inbounds
         self.leaving = {cause for cause, one in inbounds.items() if isinstance(one, GOING)}
 
     @property
@@ -172,7 +177,8 @@ class Context:
         """The current time. After a small step back of the clock, it stands still until the clock catches up."""
         reported = self._ports.now()
         if reported >= self._latest:
-            before, self._latest = self._latest, reported
+            before = self._latest
+            self._latest = reported
             if self.limits.asleep and before and reported - before > self.limits.asleep:
                 self.was_away(self.contact.lost_at if self.contact.offline else before)
         elif is_ahead(self._latest, reported):
@@ -216,7 +222,8 @@ class Context:
 
     def put_off(self, work: str, why: str, failures: int, name: str = "") -> Instant:
         """Report why ``work`` waits after ``failures`` in a row, and return the retry time. ``name``: for logs."""
-        wait, polling = self.limits.pause(failures), self.limits.polling
+        wait = self.limits.pause(failures)
+        polling = self.limits.polling
         if polling and self.contact.polls and self.contact.taking_over:  # no poller ends the wait
             wait = min(wait, polling.retry)
         again = Instant(self.now + wait)
@@ -250,11 +257,13 @@ class Context:
 
     def record(self, committed: Committed) -> Payload | None:
         """Fold one entry. Returns its payload, unless it changes nothing."""
-        entry, before = committed.entry, self.state
+        entry = committed.entry
+        before = self.state
         payload = self.own.decode(entry) if committed.first else None
         self.state = after = evolve.fold(before, committed, payload)
         self._ports.folded(before, after, payload)
-        key, waiting = entry.key, after.waiting.get(entry.key)
+        key = entry.key
+        waiting = after.waiting.get(entry.key)
         if type(payload) is Received:
             self.inbounds[key] = payload.inbound
             if type(payload.inbound) in GOING:

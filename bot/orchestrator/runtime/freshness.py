@@ -104,7 +104,8 @@ class Freshness:
 
     def why_stale(self, repo: RepoId) -> str | None:
         """Say why the state of ``repo`` may be out of date; ``None`` if it is not."""
-        context, contact = self._context, self._context.contact
+        context = self._context
+        contact = self._context.contact
         if self.is_exempt or not can_change(repo, context.state):
             return None
         if self._awaits_import(repo):
@@ -144,7 +145,8 @@ class Freshness:
 
     def find_end_of_hold(self) -> Instant | None:
         """Until when at most roll-ups, labels and checks wait for polling. Each may show any repository."""
-        context, end = self._context, Instant(self.since + PATIENCE)
+        context = self._context
+        end = Instant(self.since + PATIENCE)
         if not context.contact.polls or self._has_released or context.now >= end:
             return None
         self._has_released = all(
@@ -239,7 +241,8 @@ class Freshness:
         """Reading the time notices most sleeps. If ecos's own clock stood still, only the machine's has jumped."""
         context = self._context
         now = context.now
-        before, self._machine_ahead = self._machine_ahead, self._machine() - now
+        before = self._machine_ahead
+        self._machine_ahead = self._machine() - now
         asleep = context.limits.asleep
         if asleep and before is not None and self._machine_ahead - max(before, 0) > asleep:
             context.since = now
@@ -255,7 +258,8 @@ class Freshness:
 
     def _find_import_failure(self, repo: RepoId) -> _ImportFailure | None:
         """Find why the present import failed, unless it has read a page since."""
-        state, failure = self._context.state, self._import_failures.get(repo)
+        state = self._context.state
+        failure = self._import_failures.get(repo)
         if failure is None or failure.began != state.imports.get(repo):
             return None
         read = progress(state, repo)

@@ -36,7 +36,8 @@ class Locks:
 
     @contextmanager
     def _held(self, keys: Collection[str]) -> Iterator[None]:
-        mine, writer = sorted(keys), object()  # the order of a set differs between processes
+        mine = sorted(keys)
+        writer = object()  # the order of a set differs between processes
         self._writer.update(dict.fromkeys(mine, writer))
         try:
             yield

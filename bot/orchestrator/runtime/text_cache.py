@@ -34,7 +34,8 @@ class TextCache:
     @contextmanager
     def lent(self) -> Iterator[Callable[[TextId], str | None]]:
         """A reader for another thread. What it reads is kept at the end, unless texts were erased meanwhile."""
-        read, forgotten = dict[TextId, str | None](), self.forgotten
+        read = dict[TextId, str | None]()
+        forgotten = self.forgotten
         yield lambda text: self._kept.get(text) or read.setdefault(text, self._read(text))
         for text, content in read.items() if forgotten == self.forgotten else ():
             if content and text not in self._kept:

@@ -176,7 +176,8 @@ class Audience:
 
     def describe(self, item: IssueId) -> dict[str, Any]:
         """Describe a readable item as JSON."""
-        name, state = self.state.repositories[item.repo].snapshot.name, self.state_of(item)
+        name = self.state.repositories[item.repo].snapshot.name
+        state = self.state_of(item)
         return {
             "name": f"{name.name}#{item.number}",
             "repository": str(name),

@@ -81,7 +81,8 @@ class Findings:
 
 def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()) -> Findings:
     """``beside``: pull requests that merge together with ``item``, so that it need not wait for them."""
-    state, waiver = audience.state, WAIVED.of(audience.state).get(item)
+    state = audience.state
+    waiver = WAIVED.of(audience.state).get(item)
     needed = needs(item, audience, beside)
     left = [one for one in needed if not one.done]
     waived = tuple(one for one in left if one.waived)

@@ -110,7 +110,8 @@ def _steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueId, Step]
 
 
 def _step(item: IssueId, audience: Audience) -> Step:
-    state, work = audience.state, audience.work
+    state = audience.state
+    work = audience.work
     waits = tuple(one for one in needs(item, audience) if not one.done and not one.waived)
     if not is_pull(item, audience):
         closers = work.near(item).closed_by

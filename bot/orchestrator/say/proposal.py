@@ -62,7 +62,8 @@ def _reach(installations: Collection[InstallationId | None], audience: Audience)
         return Audience(state, audience.words, audience.pages, known.snapshot) if readable else None
 
     def shows(one: IssueId, link: Link) -> bool:
-        seen, other = there(one.repo), other_end(link, one)
+        seen = there(one.repo)
+        other = other_end(link, one)
         return seen is not None and seen.readable(other) and audience.readable(other)
 
     links = tuple(

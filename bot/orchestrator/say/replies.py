@@ -126,8 +126,11 @@ def _help_line(row: CommandSpec[Any], language: Language) -> dict[str, str]:
 
 
 def _doctor(message: DoctorShown, audience: Audience) -> str:
-    item, state, say = message.item, audience.state, TEXTS[audience.language]
-    known, muted = state.repositories[item.repo], audience.silent_until(item)
+    item = message.item
+    state = audience.state
+    say = TEXTS[audience.language]
+    known = state.repositories[item.repo]
+    muted = audience.silent_until(item)
     stuck = [one for one in state.waiting.values() if one.repo == item.repo and one.parked]
     faults = (
         "" if known.installation in state.installations else say.not_installed(),
@@ -170,8 +173,10 @@ def _lacking(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
 
 
 def _status(message: StatusShown, audience: Audience) -> str:
-    item, say = message.item, TEXTS[audience.language]
-    links, known = audience.shown(item), audience.state.items.get(item)
+    item = message.item
+    say = TEXTS[audience.language]
+    links = audience.shown(item)
+    known = audience.state.items.get(item)
     head = say.status(
         name=audience.name(item),
         title=audience.title(item),
@@ -199,7 +204,8 @@ def _status(message: StatusShown, audience: Audience) -> str:
 
 def _standing(item: IssueId, audience: Audience) -> Markdown:
     """The status of ``item`` with its reasons, and the progress of its work."""
-    standing, language = audience.work.standing(item), audience.language
+    standing = audience.work.standing(item)
+    language = audience.language
     found = progress(item, audience.work)
     counted = found.items or item in audience.work.masters
     reasons = standing.reasons
@@ -225,7 +231,8 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
     other = other_end(link, item)
     if link.relation is Relation.RELATES:
         link = audience.work.find_part_link(item, other) or link
-    known, say = audience.state.items.get(other), TEXTS[audience.language]
+    known = audience.state.items.get(other)
+    say = TEXTS[audience.language]
     state = f" · {say.state(value=known.state.value)}" if known else ""
     if ending(other, audience.state) is Why.UNMERGED:
         state = f" · {say.unmerged()}"
@@ -298,7 +305,8 @@ def _unconfirmed(item: IssueId, audience: Audience) -> str:
 
 
 def _graph(message: GraphShown, audience: Audience) -> str:
-    item, say = message.item, TEXTS[audience.language]
+    item = message.item
+    say = TEXTS[audience.language]
     near = mermaid.neighbourhood(item, audience)
     if not near:
         why = say.lost_links() if audience.has_lost_links(item) else say.unlinked()
@@ -309,7 +317,8 @@ def _graph(message: GraphShown, audience: Audience) -> str:
 
 
 def _why(message: WhyShown, audience: Audience) -> str:
-    item, say = message.item, TEXTS[audience.language]
+    item = message.item
+    say = TEXTS[audience.language]
     links = audience.shown(item, confirmed=False)
     rows = listed(["\n".join(_reasons(item, link, audience)) for link in links], audience)
     name = audience.name(item)
@@ -350,7 +359,8 @@ def _partly(item: IssueId, audience: Audience) -> str:
 
 def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
     """The link, and below it why it exists."""
-    record, say = audience.state.links[link], TEXTS[audience.language]
+    record = audience.state.links[link]
+    say = TEXTS[audience.language]
     unsure = "" if record.confirmed else Markdown(" {}").format(say.not_confirmed())
     yield Markdown("- {}{}").format(phrase(item, link, audience), unsure)
     grounds = []
@@ -374,7 +384,8 @@ def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
 
 
 def _proof(proof: Proof, audience: Audience) -> Markdown:
-    say, comment = TEXTS[audience.language], proof.origin.comment
+    say = TEXTS[audience.language]
+    comment = proof.origin.comment
     words = audience.words(proof.words.text)
     quote = quoted(words[proof.words.start : proof.words.end]) if words is not None else ""
     if proof.clue:
@@ -395,7 +406,8 @@ def _mistake(noted: MistakeNoted, audience: Audience) -> str:
     words = audience.words(noted.words.text) if noted.words else None
     wrong = words[noted.words.start : noted.words.end] if words and noted.words else None
     row = row_named(noted.command) if noted.command else None
-    meant, usage = noted.suggestion, row.usage if row else ""
+    meant = noted.suggestion
+    usage = row.usage if row else ""
     if wrong and noted.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
         meant = meant or nearest(wrong, audience)
     return say.mistake(

@@ -65,7 +65,8 @@ class CatchUp:
 
     def __init__(self, context: Context, holds: Callable[[str], bool], receive: Receive) -> None:
         self._context = context
-        self._holds, self._take = holds, receive
+        self._holds = holds
+        self._take = receive
         self._due = Signal(context.scheduler)
         self._heap: list[tuple[int, Instant, int, str]] = []
         self._open: set[str] = set()
@@ -104,7 +105,8 @@ class CatchUp:
 
     async def run(self) -> None:
         """Fetch several payloads at once, and log them in order."""
-        context, failures = self._context, 0
+        context = self._context
+        failures = 0
         while True:
             while self._paused or not self._heap:
                 self._many = False
@@ -136,7 +138,8 @@ class CatchUp:
 
     def _next(self) -> dict[str, DeliveryMissed]:
         """The next batch, without deliveries that arrived meanwhile or that GitHub no longer keeps."""
-        state, batch = self._context.state, dict[str, DeliveryMissed]()
+        state = self._context.state
+        batch = dict[str, DeliveryMissed]()
         while self._heap and len(batch) < AT_ONCE:
             _, at, _, cause = heappop(self._heap)
             if cause in state.missed and at >= self._context.now - kept(state):

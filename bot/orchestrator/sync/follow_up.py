@@ -27,7 +27,8 @@ from bot.work.references import find_items_with_references
 from bot.work.status import Work, for_readers
 
 PREFIX = "follow-up"
-MANY, PAUSE = 100, Duration(1_000)
+MANY = 100
+PAUSE = Duration(1_000)
 """While more than ``MANY`` items wait for their writes, they are checked only once per ``PAUSE``."""
 SLICE = 20
 """The worker yields after this many items."""
@@ -51,7 +52,8 @@ class FollowUps(FeatureWorker):
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._seen: State | None = None
-        self._day, self._looking = 0, False
+        self._day = 0
+        self._looking = False
         self._touched: dict[IssueId, Index] = {}
         self._dirty: dict[IssueId, Index | None] = {}
         """The items to ask about, each with the entry that may have changed it, if one did."""
@@ -78,7 +80,8 @@ class FollowUps(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        self._seen, state = None, context.state
+        self._seen = None
+        state = context.state
         for action, pending in state.outbox.items():
             if type(pending.action) is Refresh and pending.settle_at is None:
                 self._asked[pending.action] = state.applied, action
@@ -93,9 +96,14 @@ class FollowUps(FeatureWorker):
 
     async def _look(self) -> None:
         """Note the items that changed since the last look."""
-        before, state, now = self._seen, self._context.state, self._context.now
-        items, self._touched, self._seen = self._touched, {}, state
-        day, self._day = self._day, now // DAY
+        before = self._seen
+        state = self._context.state
+        now = self._context.now
+        items = self._touched
+        self._touched = {}
+        self._seen = state
+        day = self._day
+        self._day = now // DAY
         if before is not None and (seeds := changed(items, before, state)):
             work, earlier = (for_readers(one, None, now) for one in (state, before))
             reshaped = affected(seeds, partial(shape, work=earlier), work)
@@ -116,7 +124,8 @@ class FollowUps(FeatureWorker):
 
     async def _news(self, reshaped: dict[IssueId, bool], earlier: Work, work: Work) -> set[IssueId]:
         """The items that look different now. It yields after each one with many links."""
-        news, self._looking = set[IssueId](), True
+        news = set[IssueId]()
+        self._looking = True
         try:
             for one, differs in reshaped.items():
                 if differs or shown(one, earlier) != shown(one, work):
@@ -134,7 +143,8 @@ class FollowUps(FeatureWorker):
     async def _ask(self) -> None:
         if not self._dirty:
             return
-        context, state = self._context, self._context.state
+        context = self._context
+        state = self._context.state
         audience_of = cache(partial(self._audience, state))
         found: dict[Inbound, None] = {}
         due = {item: self._dirty[item] for item in sorted(filter(self._is_due, self._dirty))}
@@ -166,7 +176,9 @@ class FollowUps(FeatureWorker):
         return self._due(item, since, audience)
 
     def _due(self, item: IssueId, since: Index | None, audience: Audience) -> Iterator[Inbound]:
-        state, is_master, skipped = audience.state, item in audience.work.masters, False
+        state = audience.state
+        is_master = item in audience.work.masters
+        skipped = False
         for row in FOLLOW_UPS.rows:
             if row.aspect and self._is_covered(Refresh(item, row.aspect), since, state):
                 skipped = True
@@ -179,7 +191,8 @@ class FollowUps(FeatureWorker):
 
     def _is_due(self, item: IssueId) -> bool:
         """False while an earlier refresh is pending: only its write shows whether it includes the change."""
-        since, outbox = self._dirty[item], self._context.state.outbox
+        since = self._dirty[item]
+        outbox = self._context.state.outbox
         if since is None:
             return True
         known = (
@@ -196,7 +209,8 @@ class FollowUps(FeatureWorker):
         return written < asked if since is None else max(asked, written) >= since
 
     def _audience(self, state: State, repo: RepoId) -> Audience:
-        context, where = self._context, state.repositories[repo].snapshot
+        context = self._context
+        where = state.repositories[repo].snapshot
         return Audience(state, context.words, context.pages, where, context.now)
 
 

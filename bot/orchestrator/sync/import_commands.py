@@ -53,7 +53,8 @@ async def answer_description(work: Import, found: ItemRead) -> None:
 
 def _is_unanswered(work: Import, origin: Origin, found: CommentRead | ItemRead) -> bool:
     """Whether the text has commands, and was written while ecos served its repository but got no webhooks."""
-    state, first = work.state, work.context.history.entry(Index(1))
+    state = work.state
+    first = work.context.history.entry(Index(1))
     if work.changed is None or work.scans or work.repo in SCANS.of(state):
         return False
     if state.app is None or first is None or found.author.bot:

@@ -85,7 +85,8 @@ def is_at(found: ItemRead, ref: IssueRef) -> bool:
 
 async def _transferred(work: Import, item: IssueId, found: ItemRead) -> None:
     """Log a transfer as GitHub reports it, with two inbounds: the item left, and it opened elsewhere."""
-    there, name = await repository_named(work, found.repository), f"gone/{item.number}"
+    there = await repository_named(work, found.repository)
+    name = f"gone/{item.number}"
     if there is None:
         await work.say(Piece(name, ItemTransferred(work.source(GHOST), item, None, None)))
         return

@@ -67,7 +67,8 @@ class Entries:
 
         After lost webhooks, a new open pull request's body is read now, since its check may be written at once.
         """
-        work, batch = self.work, Batch(self.work.state.applied)
+        work = self.work
+        batch = Batch(self.work.state.applied)
         for found in filter(self._is_news, page):
             await import_commands.answer_description(work, found)
             checked = found.kind is ItemKind.PULL_REQUEST and found.state is ItemState.OPEN
@@ -89,7 +90,8 @@ class Entries:
 
     async def bodies(self, numbers: Iterable[int], step: ImportStep | None = None) -> None:
         """Read the known bodies of these items for links."""
-        work, due = self.work, []
+        work = self.work
+        due = []
         for number in sorted({*numbers}):
             item = work.state.items.get(IssueId(work.repo, number))
             if item is not None and item.body is not None and self._may_read(Origin(item.id)):
@@ -100,14 +102,17 @@ class Entries:
 
     async def comments(self, page: Sequence[CommentRead], step: ImportStep | None = None) -> None:
         """Comments of bots, ecos included, prove nothing. An unknown item is gone, or its own webhook will come."""
-        work, due = self.work, []
+        work = self.work
+        due = []
         for found in page:
-            state, item = work.state, IssueId(work.repo, found.number)
+            state = work.state
+            item = IssueId(work.repo, found.number)
             if item not in state.items or item in work.gone or found.body is None:
                 continue
             if await import_commands.answer_comment(work, found):
                 continue
-            origin, name = Origin(item, found.id), f"{found.number}/{found.id}@{found.updated_at}"
+            origin = Origin(item, found.id)
+            name = f"{found.number}/{found.id}@{found.updated_at}"
             known = state.statements.get(origin)
             if self._concerns_question(found, found.body):
                 await self._comment(name, found, found.body)
@@ -131,7 +136,8 @@ class Entries:
 
     async def heads(self, page: Sequence[HeadRead], step: ImportStep | None = None) -> None:
         """The list may be older than the last webhook, so each item is shown as it was at that time."""
-        work, pieces = self.work, []
+        work = self.work
+        pieces = []
         for found in page:
             item = work.state.items.get(IssueId(work.repo, found.number))
             known = item and (work.state.heads.get(item.id), BRANCHES.of(work.state).get(item.id))
@@ -190,7 +196,8 @@ class Entries:
 
     def _concerns_question(self, found: CommentRead, body: str) -> bool:
         """Whether ecos posted a question or its answer in this comment, or it may answer one that is open."""
-        state, item = self.work.state, IssueId(self.work.repo, found.number)
+        state = self.work.state
+        item = IssueId(self.work.repo, found.number)
         if self.work.scans or state.items[item].state is not ItemState.OPEN:
             return False
         if found.author.bot:
@@ -207,7 +214,8 @@ class Entries:
         )
 
     async def _texts(self, what: str, due: list[_Due], step: ImportStep | None) -> None:
-        work, seen = self.work, self.work.state.applied
+        work = self.work
+        seen = self.work.state.applied
         for batch in _batches(due, step, seen):
             work.context.words.keep(batch.new)
             if batch.texts:
@@ -225,7 +233,8 @@ class Entries:
         if found.body and most_mentions(found.body):
             await self.prepare(found.author, [found.body])
         texts = work.texts(Place(work.repo, found.number))
-        item, since = texts.item(found), found.closed_at
+        item = texts.item(found)
+        since = found.closed_at
         written = ItemWritten(
             work.source(), item, ItemChange.OTHER, imported=True, since=since, marks=found.marks
         )
@@ -272,12 +281,14 @@ def _contains(text: str, names: Iterable[str]) -> bool:
 
 
 def _batches(due: Iterable[_Due], step: ImportStep | None, seen: Index) -> Iterator[Batch]:
-    batch, mentions = Batch(seen), 0
+    batch = Batch(seen)
+    mentions = 0
     for one in due:
         full = len(batch.texts) >= TEXTS or mentions + one.mentions > MENTIONS or batch.is_large
         if batch.texts and full:
             yield batch
-            batch, mentions = Batch(seen), 0
+            batch = Batch(seen)
+            mentions = 0
         batch.texts.append(one.text)
         batch.new += one.new
         mentions += one.mentions

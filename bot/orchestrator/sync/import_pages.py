@@ -38,7 +38,10 @@ from bot.text.mentions import most_mentions
 from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
-BODIES, COMMENTS, REVIEW_COMMENTS, PULLS = "bodies", "comments", "review comments", "pull requests"
+BODIES = "bodies"
+COMMENTS = "comments"
+REVIEW_COMMENTS = "review comments"
+PULLS = "pull requests"
 PAUSE = MINUTE
 """After a longer pause than this, a list resumes one page earlier."""
 
@@ -68,12 +71,15 @@ class Importer:
     """
 
     def __init__(self, work: Import, lists: Lists) -> None:
-        self.work, self.lists, self.entries = work, lists, Entries(work)
+        self.work = work
+        self.lists = lists
+        self.entries = Entries(work)
         if (known := imports.progress(work.state, work.repo)) is not None:
             lists.read |= known.read
 
     async def list_items(self) -> None:
-        work, name = self.work, self.work.home.snapshot.name
+        work = self.work
+        name = self.work.home.snapshot.name
         if work.changed is None or not work.scans:
             await self._pages(ITEMS, listing.items_call(work.access, name), self._items)
             return
@@ -83,7 +89,8 @@ class Importer:
 
     async def resolve(self) -> None:
         """Read relations and texts, then the texts of other repositories that name the items."""
-        work, lists = self.work, self.lists
+        work = self.work
+        lists = self.lists
         if ITEMS in lists.read:
             if lists.followed is None:
                 await self._compare()
@@ -103,7 +110,9 @@ class Importer:
             await self.work.say(Piece("end", ImportEnded(self.work.repo, self.work.since)))
 
     async def _items(self, page: Sequence[ItemRead], step: ImportStep) -> None:
-        work, known, changed = self.work, self.work.state.items, self.work.changed
+        work = self.work
+        known = self.work.state.items
+        changed = self.work.changed
         naming = [
             item
             for item in page
@@ -126,7 +135,8 @@ class Importer:
 
     async def _compare(self) -> None:
         """Find GitHub's own relations, and what is gone."""
-        work, relations = self.work, Relations(self.work)
+        work = self.work
+        relations = Relations(self.work)
         if work.changed is not None:
             await find_gone(work, work.changed, self.lists.items)
             await relations.compare(self.lists.items.values(), work.changed)
@@ -144,9 +154,11 @@ class Importer:
 
     def _other_lists(self) -> list[Job]:
         """The jobs for the other lists that can be non-empty. A scan writes no checks, so it needs no commits."""
-        work, entries = self.work, self.entries
+        work = self.work
+        entries = self.entries
         items = [one for one in work.state.items.values() if one.id.repo == work.repo]
-        at, jobs = (work.access, work.home.snapshot.name), list[Job]()
+        at = (work.access, work.home.snapshot.name)
+        jobs = list[Job]()
         if items:
             jobs.append(partial(self._comments, COMMENTS, listing.comments_call(*at)))
         if any(one.kind is ItemKind.PULL_REQUEST for one in items):
@@ -170,7 +182,8 @@ class Importer:
         """Import one list from its next page on. If GitHub does not show it, the import goes on without."""
         if what in self.lists.read:
             return
-        work, known = self.work, imports.progress(self.work.state, self.work.repo)
+        work = self.work
+        known = imports.progress(self.work.state, self.work.repo)
         later = replace(first, imports=work.home.snapshot.name)
         onward = dict(known.pages).get(what) if known else None
         if known and onward and work.context.now > known.at + PAUSE:
@@ -216,7 +229,9 @@ class Importer:
 
     async def _follow(self) -> None:
         """Re-read the texts that may name the imported items, and check earlier links."""
-        work, rights, borrowed = self.work, self.work.around.rights, set[RepoId]()
+        work = self.work
+        rights = self.work.around.rights
+        borrowed = set[RepoId]()
         try:
             for due in texts_to_reread.naming(
                 work.repo, work.since, work.state, work.context.history

@@ -168,7 +168,8 @@ class Import:
 
     async def say(self, *pieces: Piece) -> None:
         """Log ``pieces``, and wait until all are decided or parked. Idempotent."""
-        context, causes = self.context, {self._cause(one.name): one for one in pieces}
+        context = self.context
+        causes = {self._cause(one.name): one for one in pieces}
         new = [
             context.own.encode(Received(one.inbound), cause, one.texts)
             for cause, one in causes.items()
@@ -198,7 +199,8 @@ class Import:
             await self._take_apart(cause)
 
     async def _take_apart(self, cause: str) -> None:
-        page, waiting = self.context.inbounds.get(cause), self.state.waiting.get(cause)
+        page = self.context.inbounds.get(cause)
+        waiting = self.state.waiting.get(cause)
         if not isinstance(page, PageListed) or waiting is None or waiting.parked is None:
             return
         each: list[Inbound] = [

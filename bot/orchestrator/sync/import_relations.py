@@ -34,7 +34,8 @@ class Relations:
     """Its methods raise Outage when GitHub cannot answer now. ``_found``: what is not in the log yet."""
 
     def __init__(self, work: Import, left_out: LeftOut | None = None) -> None:
-        self.work, self._left_out = work, left_out
+        self.work = work
+        self._left_out = left_out
         self._found = Batch(work.state.applied)
         self._hidden: set[RepoName] = set()
         self._attempted: tuple[object, set[tuple[IssueId, ...]]] = (None, set())
@@ -47,7 +48,8 @@ class Relations:
 
     async def add(self, listed: Sequence[Relatives], changed: Iterable[int] = ()) -> None:
         """Make the state agree with what a list said of these issues."""
-        work, changed = self.work, {*changed}
+        work = self.work
+        changed = {*changed}
         for one in listed:
             item = IssueId(work.repo, one.number)
             if one.parent is not None or one.parts is not None:
@@ -99,7 +101,8 @@ class Relations:
     async def _add(
         self, link: Link, other: IssueId, there: RepositorySnapshot, found: ItemRead | None
     ) -> None:
-        work, away = self.work, self.work.state.away.get(link)
+        work = self.work
+        away = self.work.state.away.get(link)
         # A server removes what a scan read without the App; nothing else would bring this end back.
         lost = work.repo in SCANS.of(work.state) and other not in work.state.items
         kept = away is not None and (away.native.ours or (away.native.theirs and not lost))
@@ -130,7 +133,8 @@ class Relations:
 
         When ecos removes its own relation, no record of the link is left. But it makes one only after reading a text.
         """
-        work, state = self.work, self.work.state
+        work = self.work
+        state = self.work.state
         read = work.changed is not None or any(
             map(state.origins_of.get, (link.source, link.target))
         )
@@ -139,12 +143,14 @@ class Relations:
         )
 
     async def _flush(self) -> None:
-        found, self._found = self._found, Batch(self.work.state.applied)
+        found = self._found
+        self._found = Batch(self.work.state.applied)
         await self.work.say_page("relations", found, GHOST)
 
     async def _check(self, link: Link, *, present: bool) -> None:
         """Ask GitHub, and log that the relation was made or removed, unless ecos is writing it or an end is gone."""
-        work, before = self.work, self._native(link)
+        work = self.work
+        before = self._native(link)
         other = link.target if link.source.repo == work.repo else link.source
         at, source, target = (ref_of(work.state, end) for end in (other, link.source, link.target))
         if at is None or source is None or target is None:

@@ -72,7 +72,8 @@ class _Work:
         self._context = context
         self._installation = installation
         self.progress = progress
-        since, changed = context.state.imports[repo], context.state.changed.get(repo)
+        since = context.state.imports[repo]
+        changed = context.state.changed.get(repo)
         self.of = Import(repo, since, changed, context, around, self)
         self._importer = Importer(self.of, progress.lists)
         self.calm = Signal(context.scheduler)
@@ -80,7 +81,8 @@ class _Work:
 
     async def run(self) -> bool:
         """List the items, or do the rest if they are listed. Returns whether it came to its end."""
-        importer, lists = self._importer, self.progress.lists
+        importer = self._importer
+        lists = self.progress.lists
         try:
             await self.turn()
             if ITEMS not in lists.read:
@@ -119,7 +121,8 @@ class _Work:
         self.moved = self._context.now
 
     def _is_wanted(self) -> bool:
-        state, repo = self._context.state, self.of.repo
+        state = self._context.state
+        repo = self.of.repo
         known = state.repositories.get(repo)
         mine = known is not None and known.installation == self._installation
         return mine and not state.is_out_of_reach(repo) and state.imports.get(repo) == self.of.since
@@ -163,7 +166,8 @@ class ImportWorker:
         """Import one repository after another."""
         freshness = self.context.freshness
         while work is not None:
-            repo, began = work.of.repo, work.of.since
+            repo = work.of.repo
+            began = work.of.since
             try:
                 ended = await work.run()
             except Outage as outage:
@@ -205,7 +209,8 @@ class ImportWorker:
 
     def _ended(self, repo: RepoId, progress: _Progress) -> None:
         """Try an incomplete import again later: a server may be updated, or a permission granted."""
-        now, unread = self.context.now, progress.lists.unread
+        now = self.context.now
+        unread = progress.lists.unread
         progress.again = NEVER
         if unread:
             pause = min(self.context.limits.suspended << min(progress.ends, MOST_DOUBLINGS), DAY)
@@ -234,7 +239,8 @@ class ImportWorker:
 
     def refused(self, repo: RepoId, what: str) -> bool:
         """Note that GitHub refused a list. Returns whether to go on without it, as after :data:`TIMEOUT`."""
-        name, now = self._name(repo, what), self.context.now
+        name = self._name(repo, what)
+        now = self.context.now
         return name in self._missing or now >= self._refused.setdefault(name, now) + TIMEOUT
 
     def _name(self, repo: RepoId, what: str) -> str:
@@ -276,7 +282,8 @@ class ImportWorker:
 
     def noted(self, cause: str) -> None:
         """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
-        waiting, calm = self.context.state.waiting.get(cause), self.is_calm()
+        waiting = self.context.state.waiting.get(cause)
+        calm = self.is_calm()
         is_open = (
             waiting and waiting.parked is None and not awaits_return(waiting, self.context.state)
         )

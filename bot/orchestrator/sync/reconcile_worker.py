@@ -68,8 +68,10 @@ class ReconcileWorker:
         # what was lost right before the term is too young for the first check
         pause = Duration(min(context.limits.reconcile, context.limits.grace + SECOND))
         while True:
-            due, pause = Instant(context.now + pause), context.limits.reconcile
-            began, since = context.now, context.freshness.since
+            due = Instant(context.now + pause)
+            pause = context.limits.reconcile
+            began = context.now
+            since = context.freshness.since
             try:
                 looked = await self._look()
             except Outage as outage:
@@ -77,9 +79,11 @@ class ReconcileWorker:
                     self._awaited = []
                     self._note_listed(began)
                 context.freshness.trouble = str(outage)
-                due, failures = context.put_off("deliveries", str(outage), failures), failures + 1
+                due = context.put_off("deliveries", str(outage), failures)
+                failures = failures + 1
             else:
-                failures, context.freshness.trouble = 0, None
+                failures = 0
+                context.freshness.trouble = None
                 if looked is None:
                     self._has_list = False
                     self._moved.set()
@@ -103,7 +107,8 @@ class ReconcileWorker:
 
     async def _report_freshness(self) -> None:
         """Report all repositories as read once the webhooks of the last absence are in the log."""
-        context, freshness = self._context, self._context.freshness
+        context = self._context
+        freshness = self._context.freshness
         context.watch(lambda state: state if self._awaited else state.missed, self._moved)
         context.watch(lambda _: context.since, self._moved)
         while True:
@@ -120,7 +125,8 @@ class ReconcileWorker:
         self._catch_up.add(cause, at)
 
     async def _look(self) -> Comparison | None:
-        context, limits = self._context, self._context.limits
+        context = self._context
+        limits = self._context.limits
         checked = max(self._seen_to, self._marked())
         again = max(checked - limits.overlap, min(checked, self._began()))
         since = Instant(max(again, context.now - kept(context.state)))

@@ -166,7 +166,8 @@ def give_up_overdue(found: Found, state: State, now: Instant) -> Found:
 
 def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
     """What the state does not know of ``found`` yet, in pieces that fit into an entry each."""
-    id_, known = found.installation.id, state.repositories
+    id_ = found.installation.id
+    known = state.repositories
     added = [
         repository
         for repository in found.repositories

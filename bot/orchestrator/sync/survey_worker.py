@@ -53,12 +53,15 @@ class SurveyWorker:
         """How often in a row GitHub did not show a list of repositories."""
 
     async def run(self) -> None:
-        context, failures = self._context, 0
-        context.shut_out, context.survey_wanted = self.refused, self._want
+        context = self._context
+        failures = 0
+        context.shut_out = self.refused
+        context.survey_wanted = self._want
         while True:
             while not self._is_due():
                 await self._due.wait(self._look_again_at())
-            self._wanted, self._left = False, context.state.left
+            self._wanted = False
+            self._left = context.state.left
             try:
                 complete = self._refusals < REFUSALS
                 found = await survey(lambda: context.state, context.send, complete=complete)
@@ -66,12 +69,15 @@ class SurveyWorker:
                     await_app(found, context.state)
             except Outage as outage:
                 self._refusals += isinstance(outage, NotOffered)
-                again, failures = context.put_off(SURVEY, str(outage), failures), failures + 1
-                self._wanted, self._deciding = True, False
+                again = context.put_off(SURVEY, str(outage), failures)
+                failures = failures + 1
+                self._wanted = True
+                self._deciding = False
                 self.opened()
                 await context.rest(again)
                 continue
-            failures, self._looked_at = 0, context.now
+            failures = 0
+            self._looked_at = context.now
             for one in found:
                 what = f"list of repositories for {one.installation.account.login}"
                 context.notices.note(what, one.unlisted)
@@ -164,7 +170,8 @@ class SurveyWorker:
 
     async def _decided(self, found: tuple[Found, ...]) -> None:
         """Log the changes and wait for their decisions. Then release waiting causes, unless another survey is due."""
-        context, self._deciding = self._context, True
+        context = self._context
+        self._deciding = True
         at = f"{SURVEY}:{context.term}:{context.now}"
         pieces = {f"{at}:{number}": one for number, one in enumerate(self._pieces(found))}
         await context.scheduler.together([self._piece(cause, one) for cause, one in pieces.items()])
@@ -172,7 +179,8 @@ class SurveyWorker:
             taken_over(context.state, as_user=context.as_user), len(pieces)
         ):
             await self._piece(f"{at}:{number}", one)
-        self._deciding, context.surveyed = False, True
+        self._deciding = False
+        context.surveyed = True
         context.caught_up()
         if not self._wanted:
             self._checked |= self._strangers - set(context.state.installations)

@@ -16,7 +16,8 @@ from bot.record.payload import Decided, DeliveryMissed, Payload, Received
 from bot.state.fold import evolve
 from bot.vocabulary import Index, IssueId, Term
 
-_DECIDED, _RECEIVED = codec.kind_of(Decided), codec.kind_of(Received)
+_DECIDED = codec.kind_of(Decided)
+_RECEIVED = codec.kind_of(Received)
 _MISSED = codec.kind_of(DeliveryMissed)
 
 

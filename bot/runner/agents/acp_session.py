@@ -35,7 +35,8 @@ class Session:
 
     async def turn(self, job: Job, prompt: str) -> tuple[Kind | None, str]:
         """How it ended, and words for the log. ``None``: the agent exited before it answered."""
-        agent, session = acp.connect_to_agent(cast(acp.Client, self), self), None
+        agent = acp.connect_to_agent(cast(acp.Client, self), self)
+        session = None
         try:
             version = (await agent.initialize(acp.PROTOCOL_VERSION)).protocol_version
             if version != acp.PROTOCOL_VERSION:

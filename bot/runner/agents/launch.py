@@ -119,7 +119,8 @@ class Job:
 
     def resolved(self, command: Command) -> Command:
         """With the path of its program. Raises CannotStart."""
-        name, folders = "".join(command[:1]), os.get_exec_path(self.variables_for(agent=False))
+        name = "".join(command[:1])
+        folders = os.get_exec_path(self.variables_for(agent=False))
         program = find_command(name, [str(self.workspace)] if is_relative(name) else folders)
         if program is None and is_relative(name):
             raise NotInWorkspace(f"the repository has no program {quoted(name)}")

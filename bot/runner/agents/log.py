@@ -97,7 +97,9 @@ class LogReader:
 
     def new_lines(self) -> list[str]:
         """The whole lines that no earlier call returned. Raises OSError."""
-        earlier, self._positions, data = self._positions, {}, b""
+        earlier = self._positions
+        self._positions = {}
+        data = b""
         with ExitStack() as stack:
             files = []
             for path in (self._path, _older(self._path)):  # so a rotation in between hides no file

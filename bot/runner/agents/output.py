@@ -115,7 +115,8 @@ class Reader:
 
     def rest(self) -> str:
         """Words that were held back, since their line was not complete."""
-        words, self._words = self._words, ""
+        words = self._words
+        self._words = ""
         return words
 
     def _spent(self, dollars: object) -> None:
@@ -237,7 +238,8 @@ class _Mini(Reader):
     _seen: object = None
 
     def poll(self) -> None:
-        path, report = self.files / "mini.json", None
+        path = self.files / "mini.json"
+        report = None
         with suppress(OSError):  # not written yet
             status = path.stat()
             seen = status.st_mtime_ns, status.st_size

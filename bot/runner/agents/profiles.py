@@ -178,7 +178,8 @@ def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -
 
 
 def _read(file: Path, shipped: Mapping[str, Profile]) -> dict[str, Profile]:
-    profiles, mistakes = dict(shipped), list[Mistake]()
+    profiles = dict(shipped)
+    mistakes = list[Mistake]()
     for name, entry in read_document(file).named("claude: {test: [pytest, -q]}"):
         with _collected(mistakes):
             profile = _profile(name, entry, profiles, mistakes)
@@ -206,7 +207,8 @@ def _profile(
             "a profile's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
             "and is neither terminal nor stop: choose another"
         )
-    row, before = dict(entry.named("{command: [my-agent, --yes]}")), len(mistakes)
+    row = dict(entry.named("{command: [my-agent, --yes]}"))
+    before = len(mistakes)
     parent = row.pop("extends").one_of(earlier) if "extends" in row else name
     profile = replace(earlier.get(parent, Profile(name)), name=name)
     for key, value in row.items():
@@ -320,7 +322,8 @@ def _read_siblings(entry: Entry) -> tuple[str, ...]:
 def _limits(entry: Entry) -> dict[str, float]:
     found = {}
     for key, value in entry.named("{attempts: 3, dollars: 5}"):
-        money, written = "dollars" in _known(key, value, LIMITS), str(value.value)
+        money = "dollars" in _known(key, value, LIMITS)
+        written = str(value.value)
         form = r"[0-9]{1,6}(\.[0-9]{1,2})?" if money else "[0-9]{1,6}"
         if not re.fullmatch(form, written) or not float(written):
             such_as = "5 or 2.50" if money else "3"

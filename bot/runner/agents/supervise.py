@@ -88,7 +88,8 @@ async def run_agent(job: Job, prompt: str, progress: Progress) -> Ending:
     profile = job.profile
     reader = (Updates if profile.acp else READERS[profile.output])(job.files)
     run = _Run(job, "the agent", job.command(), reader, progress)
-    run.silence, progress.most_dollars = profile.silence, job.dollars
+    run.silence = profile.silence
+    progress.most_dollars = job.dollars
     progress.most_seconds = None if job.minutes is None else 60 * job.minutes
     if profile.acp:
         run.session = await asyncio.to_thread(_session, run.process.write)
@@ -156,7 +157,8 @@ def _make_folders(job: Job) -> None:
 
 async def _finish(work: Coroutine[Any, Any, None]) -> None:
     """A cancellation is raised only afterwards."""
-    task, cancelled = asyncio.create_task(work), None
+    task = asyncio.create_task(work)
+    cancelled = None
     while not task.done():
         try:
             await asyncio.wait([task])
@@ -177,13 +179,18 @@ class _Run:
     def __init__(
         self, job: Job, name: str, command: Command, reader: Reader | None, progress: Progress
     ) -> None:
-        self._job, self._name, self._command, self._progress = job, name, command, progress
-        self._is_agent, self._reader = reader is not None, reader or Reader(job.files)
+        self._job = job
+        self._name = name
+        self._command = command
+        self._progress = progress
+        self._is_agent = reader is not None
+        self._reader = reader or Reader(job.files)
         self._variables = job.variables_for(agent=self._is_agent)
         self.process = ProcessTree(
             job.resolved(command), self._variables, job.workspace, errors=PIPE, mark=job.id
         )
-        self._errors, self._printed = deque[str](maxlen=3), False
+        self._errors = deque[str](maxlen=3)
+        self._printed = False
         self._tasks: list[asyncio.Task[None]] = []
         self._began = self._life = time.monotonic()
         self._stopped = True
@@ -243,11 +250,13 @@ class _Run:
                     if task.done():
                         task.result()
                 if work.done():
-                    self._life, self._stopped = time.monotonic(), False
+                    self._life = time.monotonic()
+                    self._stopped = False
                 self._measure()
                 if work.done():
                     return None
-                silent, reported = progress.seconds - progress.alive, self._reader.end
+                silent = progress.seconds - progress.alive
+                reported = self._reader.end
                 if self.silence and reported and silent >= min(self.silence, _LINGER):
                     return reported, _REPORTED[reported]
                 if self.silence and silent >= self.silence:
@@ -286,7 +295,9 @@ class _Run:
         remove_file(self._job.folder / "running")
 
     def _ending(self) -> tuple[Kind, str]:
-        code, reader, profile = self.process.returncode, self._reader, self._job.profile
+        code = self.process.returncode
+        reader = self._reader
+        profile = self._job.profile
         succeeded = not code or (self._is_agent and code in profile.success_codes)
         if reader.end and (reader.end != "exited" or succeeded or self.session):
             return reader.end, _REPORTED[reader.end]

@@ -75,7 +75,8 @@ class BaseWatch:
             self._parts.report(Event(event="notice", detail=self._parts.secrets().mask(detail)))
 
     async def _try_if_due(self, repository: runs.WaitingRepository) -> bool:
-        name, profile = repository.name, self._parts.profile
+        name = repository.name
+        profile = self._parts.profile
         if name not in self._watched:
             remote = await self._fetch_remote(name)
             self.note_failure(Base(name, remote, remote.default_branch, commit=""), profile)
@@ -110,7 +111,8 @@ class BaseWatch:
         return replace(base, branch=branch, commit=refs[ORIGIN + branch])
 
     async def _try_and_report(self, base: Base) -> bool:
-        parts, name = self._parts, base.repository
+        parts = self._parts
+        name = base.repository
         log = parts.folder.base(name).log
         found = await try_base(parts, base, log, with_tests=not parts.profile.tests_first)
         stage = found.stage if found else None

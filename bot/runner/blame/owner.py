@@ -42,7 +42,8 @@ class Blame:
         self, job: launch.Job, ended: supervise.Ending, *, did_work: bool, is_decisive: bool
     ) -> Result | None:
         """Call it after each agent. ``job`` has what is left of the attempt's time and money."""
-        item, trial = self._job.item, partial(self._run_trial, job)
+        item = self._job.item
+        trial = partial(self._run_trial, job)
         if did_work and ended.kind == "exited":
             await self._failures.note_work(item, self._known_outage, trial)
             return None
@@ -79,7 +80,8 @@ class Blame:
     async def _compare_with_base(
         self, workspace: Workspace, ended: supervise.Ending, *, with_tests: bool
     ) -> Result | None:
-        job, base = self._parts.launch(self._job, workspace), self._find_base(workspace)
+        job = self._parts.launch(self._job, workspace)
+        base = self._find_base(workspace)
         found = await try_base(self._parts, base, job.log, with_tests=with_tests)
         if found is None:
             return None

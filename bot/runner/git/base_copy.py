@@ -35,7 +35,8 @@ async def check_out_base(
 
     A repository has one such room, so callers take turns. Its tree keeps ignored files, such as installed packages.
     """
-    clone, url = workspaces.get_clone(base.remote), base.remote.clone_url
+    clone = workspaces.get_clone(base.remote)
+    url = base.remote.clone_url
     room = Room(clone, "base")
     async with workspaces.git.locked(clone.folder / "base.lock") as git:
         await asyncio.to_thread(remove_tree, clone.folder / "base")  # of an earlier version

@@ -74,11 +74,13 @@ class Clone:
     """Methods with a ``git`` argument need the lock of the issue whose branch they change."""
 
     def __init__(self, folder: Path, git: Git, token: Callable[[], str]) -> None:
-        self.folder, self.path = folder, folder / "git"
+        self.folder = folder
+        self.path = folder / "git"
         self.plain_git = git
         """Bound to no repository."""
         self._token = token
-        self._turn, self._moments = asyncio.Lock(), itertools.count()
+        self._turn = asyncio.Lock()
+        self._moments = itertools.count()
         self._fetched: dict[tuple[str, ...], tuple[int, dict[str, str]]] = {}
         self.git = self._here(git)
         """For commands that only read."""

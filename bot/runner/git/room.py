@@ -114,7 +114,8 @@ class Room:
 
     async def _restore(self, git: Git, copy: Copy) -> None:
         """Write only the files that differ."""
-        folder, index = self.path / copy.name, self._get_index(copy)
+        folder = self.path / copy.name
+        index = self._get_index(copy)
         # Another repository may have had this name.
         if not (_is_folder(folder) and index.exists()):
             await asyncio.to_thread(remove_tree, folder)

@@ -96,7 +96,8 @@ class Tree:
             self._write("HEAD", f"ref: {self._ref}\n")
 
     def _write(self, name: str, text: str) -> None:
-        path, data = self._own / name, text.encode(errors="surrogateescape")
+        path = self._own / name
+        data = text.encode(errors="surrogateescape")
         with suppress(OSError):
             found = path.lstat()
             own = not is_link(path) and path.is_file() and found.st_nlink == 1
@@ -252,7 +253,8 @@ class Tree:
 
     def has_other_work(self) -> bool:
         """Whether there may be another branch or a stash."""
-        packed, own = self._own / "packed-refs", self._own / self._ref
+        packed = self._own / "packed-refs"
+        own = self._own / self._ref
         try:
             if packed.exists() and re.search(rb" refs/(heads/|stash)", packed.read_bytes()):
                 return True

@@ -214,7 +214,8 @@ class Workspace:
 
         Work that has not joined a plan's branch goes on to the next round once that pull request has ended.
         """
-        pulls, remote = self._pulls, self._record.remote
+        pulls = self._pulls
+        remote = self._record.remote
         base: str | None
         if self._joint_branch and not self._is_repair:
             self._joint_branch, base = await choose_branch(

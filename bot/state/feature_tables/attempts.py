@@ -215,7 +215,8 @@ def need_of(item: IssueId, state: State) -> Need | None:
 
 
 def is_runners_claim(item: IssueId, state: State) -> bool:
-    run, claim = AGENT_RUNS.of(state).get(item), CLAIMS.of(state).get(item)
+    run = AGENT_RUNS.of(state).get(item)
+    claim = CLAIMS.of(state).get(item)
     return bool(run and claim and any(attempt.token == claim.token for attempt in run.attempts))
 
 

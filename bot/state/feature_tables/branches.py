@@ -20,13 +20,15 @@ class BranchesObserved(Fact):
 
 def is_on_side_branch(item: IssueId, state: State) -> bool:
     """Whether ``item`` is merged, but its change has not reached the default branch."""
-    branches, known = BRANCHES.of(state).get(item), state.items.get(item)
+    branches = BRANCHES.of(state).get(item)
+    known = state.items.get(item)
     return bool(branches and branches.base and known and known.state is ItemState.MERGED)
 
 
 def has_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
     """Whether ``other`` was merged into the branch of the open ``pull``, or into its base."""
-    own, theirs = BRANCHES.of(state).get(pull), BRANCHES.of(state).get(other)
+    own = BRANCHES.of(state).get(pull)
+    theirs = BRANCHES.of(state).get(other)
     if own is None or theirs is None or pull.repo != other.repo:
         return False
     return own.head in theirs.reached or own.base in theirs.reached

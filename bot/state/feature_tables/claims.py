@@ -161,7 +161,8 @@ class Taken:
 
 def taken(item: IssueId, state: State) -> Taken | None:
     """Why ``item`` is taken, if it is. The answer is the same for every viewer who may see it."""
-    claim, assigned = CLAIMS.of(state).get(item), marked(item, state).theirs
+    claim = CLAIMS.of(state).get(item)
+    assigned = marked(item, state).theirs
     by = str(claim.holder) if claim else f"@{assigned[0]}" if assigned else ""
     pull = deciding_pull(item, state)
     if pull is not None:
@@ -185,7 +186,8 @@ def deciding_pull(item: IssueId, state: State) -> ItemSnapshot | None:
     """An open pull request that closes ``item``; else one that was merged since ``item`` was last opened, or
     right before it was closed.
     """
-    merged, known = None, state.items.get(item)
+    merged = None
+    known = state.items.get(item)
     since = state.since.get(item, 0) - (
         CLOSING if known and known.state is not ItemState.OPEN else 0
     )
@@ -224,7 +226,8 @@ def is_promised(link: Link, state: State) -> bool:
 
 def closed_instead(pull: IssueId, item: IssueId, state: State) -> list[IssueId]:
     """The issues that ``pull`` closes, unless it also closes ``item`` by more than a call of ``done``."""
-    link, closed = Link(pull, Relation.CLOSES, item), closed_by(pull, state)
+    link = Link(pull, Relation.CLOSES, item)
+    closed = closed_by(pull, state)
     if item in closed and (state.links[link].live or not is_promised(link, state)):
         return []
     return [issue for issue in closed if issue != item]

@@ -61,7 +61,8 @@ def open_question(item: IssueId, state: State) -> Question | None:
 
 def answered_for(asker: Holder, state: State, now: Instant) -> tuple[set[IssueId], set[IssueId]]:
     """The issues with a new answer: those that ``asker`` gets first, and those of others, last for an hour."""
-    own, others = set[IssueId](), set[IssueId]()
+    own = set[IssueId]()
+    others = set[IssueId]()
     for item, questions in QUESTIONS.of(state).items():
         if (question := questions[-1]).answer is None or question.settled:
             continue

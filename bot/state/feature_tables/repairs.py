@@ -106,7 +106,8 @@ def repair_of(pull: IssueId, state: State) -> Repair:
 
 def is_own_branch(pull: IssueId, state: State) -> bool:
     """Whether ``pull`` is open, and known to be from a branch of its repository."""
-    snapshot, branches = state.items.get(pull), BRANCHES.of(state).get(pull)
+    snapshot = state.items.get(pull)
+    branches = BRANCHES.of(state).get(pull)
     return bool(snapshot and snapshot.is_open_pull and branches and branches.head)
 
 
@@ -121,7 +122,8 @@ def failures(pull: IssueId, state: State) -> list[Cause]:
         return []
     found = []
     for run in runs:
-        blame, check = blame_failure(run), f"{run.workflow}:{run.commit}"
+        blame = blame_failure(run)
+        check = f"{run.workflow}:{run.commit}"
         if blame is Blame.WORK:
             found.append(Cause(f"run:{check}", Flaw.FAILED, run.at))
         elif blame is Blame.BASE_FIXED and run.base_fix:
@@ -141,7 +143,8 @@ def causes(pull: IssueId, state: State) -> list[Cause]:
 
 def open_requests(pull: IssueId, state: State) -> list[Request]:
     """Those that no commit has answered. In a joint run only a repair answers, since other issues push too."""
-    head, requests = state.heads.get(pull), repair_of(pull, state).requests
+    head = state.heads.get(pull)
+    requests = repair_of(pull, state).requests
     is_joint = bool(requests and list_members(pull, state))
     return [
         request
@@ -163,10 +166,12 @@ def is_unrepaired(pull: IssueId, state: State) -> bool:
 
 def issue_of(pull: IssueId, state: State) -> IssueId | None:
     """The one issue whose claim covers the repair, though ``pull`` may close several."""
-    maker, claims = repair_of(pull, state).maker, CLAIMS.of(state)
+    maker = repair_of(pull, state).maker
+    claims = CLAIMS.of(state)
 
     def order(item: IssueId) -> tuple[bool, int, bool, bool, IssueId]:
-        claim, member = claims.get(item), MEMBERS.of(state).get(item)
+        claim = claims.get(item)
+        member = MEMBERS.of(state).get(item)
         repairs = claim is not None and claim.repairs and claim.pull == pull
         began = member.token if member and member.pull == pull else maxsize
         return not repairs, began, not claim or claim.holder.agent != maker, not claim, item

@@ -81,7 +81,8 @@ def blame_failure(run: RunSnapshot) -> Blame:
         return Blame.DEPENDENCY_UNMERGED
     if run.basis and (run.began or run.at) <= run.basis:
         return Blame.DEPENDENCY_MERGED
-    failure, fix = run.base_failure, run.base_fix
+    failure = run.base_failure
+    fix = run.base_fix
     if failure is None:
         return Blame.WORK
     if fix is None:

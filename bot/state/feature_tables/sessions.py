@@ -12,7 +12,9 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, TextId
 
-OPEN_FOR, KEPT_FOR, WARNED_FOR = Duration(90 * DAY), Duration(90 * DAY), Duration(14 * DAY)
+OPEN_FOR = Duration(90 * DAY)
+KEPT_FOR = Duration(90 * DAY)
+WARNED_FOR = Duration(14 * DAY)
 """How long a session stays open, how long it is then kept, and how early ecos warns of each end."""
 NOTE_SIZE = 4_000
 """The maximum length of a note, in characters."""
@@ -39,7 +41,8 @@ class Logged:
 
     def note(self, words: Callable[[TextId], str | None]) -> Note | None:
         """The note with its text; ``None`` if the text was erased."""
-        span, text = self.words, words(self.words.text)
+        span = self.words
+        text = words(self.words.text)
         if text is None:
             return None
         text = text[span.start : span.end].encode(errors="replace").decode()

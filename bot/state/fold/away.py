@@ -22,8 +22,10 @@ def call(branch: State, repository: RepositorySnapshot, other: RepoName | None) 
     """Give ``repository`` its current name, even if another repository had it. Its former names, including ``other``,
     resolve to it until another repository takes them.
     """
-    name, repo = repository.name.folded(), repository.id
-    bearer, known = branch.names.get(name), other is None or branch.former.get(other.folded())
+    name = repository.name.folded()
+    repo = repository.id
+    bearer = branch.names.get(name)
+    known = other is None or branch.former.get(other.folded())
     if bearer == repo and known in (True, repo) and name not in branch.former:
         return
     if bearer is not None and bearer != repo:

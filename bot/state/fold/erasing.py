@@ -46,7 +46,8 @@ def schedule(branch: State, fact: Fact, cause: str, index: Index) -> None:
 def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
     """Schedule erasure for a late webhook of a removed repository, unless ecos still follows it as a public one."""
     assert waiting.repo is not None
-    place, known = Place(waiting.repo), branch.repositories.get(waiting.repo)
+    place = Place(waiting.repo)
+    known = branch.repositories.get(waiting.repo)
     if known is None or known.snapshot.visibility is not Visibility.PUBLIC:
         noted = branch.erasing.get(place)
         upto = max(waiting.received, noted.upto) if noted else waiting.received
@@ -90,7 +91,8 @@ def schedule_words(branch: State, origin: Origin, cause: str, index: Index) -> N
 
 def _schedule_report(branch: State, inbound: CrewInbound, cause: str, index: Index) -> None:
     """Store whose texts the crew was given. If one of these items is gone, the crew's texts must be erased at once."""
-    target, briefed = inbound.item, branch.briefed.get(inbound.item)
+    target = inbound.item
+    briefed = branch.briefed.get(inbound.item)
     if inbound.described_items is not None:
         briefed = tuple(sorted({*(briefed or ()), *inbound.described_items} - {target}))
         branch.briefed = branch.briefed.set(target, briefed)

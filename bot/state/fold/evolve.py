@@ -56,7 +56,8 @@ from bot.vocabulary import Index, Instant, RepoId
 FOLD_VERSION = 9
 """Raise it when the same log folds to another state than before; snapshots of another version are not used."""
 
-_RECEIVED, _DECIDED = codec.kind_of(Received), codec.kind_of(Decided)
+_RECEIVED = codec.kind_of(Received)
+_DECIDED = codec.kind_of(Decided)
 
 
 def evolve(state: State, committed: Committed) -> State:
@@ -66,7 +67,8 @@ def evolve(state: State, committed: Committed) -> State:
 
 def fold(state: State, committed: Committed, payload: Payload | None) -> State:
     """:func:`evolve` for a payload that is decoded already; ``None`` for a repeated entry, which changes nothing."""
-    branch, entry = state.branch(), committed.entry
+    branch = state.branch()
+    entry = committed.entry
     _pass(branch, entry.index, entry.kind, entry.key, entry.recorded_at)
     if payload is not None:
         apply(branch, payload, entry.key, entry.index)
@@ -217,7 +219,8 @@ def _carry_out(branch: State, decided: Decided | Effect[Any], index: Index) -> N
 
     Uses the time of the decision: the log's time never falls, even after a clock that was ahead is corrected.
     """
-    now, folds = decided.observed.at, facts.folds()
+    now = decided.observed.at
+    folds = facts.folds()
     branch.app = decided.observed.app
     for fact in decided.facts:
         erasing.schedule(branch, fact, decided.cause, index)

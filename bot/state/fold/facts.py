@@ -123,7 +123,8 @@ def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -
 def _observe_repository(
     branch: State, observed: RepositoryObserved, index: Index, now: Instant
 ) -> None:
-    repository, installation = observed.repository, observed.installation
+    repository = observed.repository
+    installation = observed.installation
     away.call(branch, repository, observed.former)
     known = branch.repositories.get(repository.id)
     if installation is None:
@@ -210,12 +211,14 @@ def _vouch(branch: State, fact: LinkVouched, index: Index, now: Instant) -> None
 
 def _handle_commands(branch: State, fact: CommandsHandled, index: Index, now: Instant) -> None:
     """Store which commands of a comment are mistakes, and bump the item's version, to which later entries refer."""
-    item, comment = fact.origin.item, fact.origin.comment
+    item = fact.origin.item
+    comment = fact.origin.comment
     before = branch.mistaken.get(item, ())
     after = tuple(one for one in before if one.comment != comment)
     if comment and fact.mistaken:
         after = (*after, Mistaken(comment, fact.mistaken))
-        forgotten, after = after[:-MISTAKEN], after[-MISTAKEN:]
+        forgotten = after[:-MISTAKEN]
+        after = after[-MISTAKEN:]
         _keep_replies(branch, item, forgotten)
     if after:
         branch.mistaken = branch.mistaken.set(item, after)

@@ -96,7 +96,8 @@ def _carried(
     branch: State, link: Link, texts: dict[Origin, Origin], item: IssueId, to: IssueId
 ) -> LinkRecord:
     """The record of ``link`` with the proofs of ``item`` moved along or dropped; also updates the other statements."""
-    record, proofs = branch.links[link], list[Proof]()
+    record = branch.links[link]
+    proofs = list[Proof]()
     for proof in record.proofs:
         if proof.origin.item != item:
             proofs.append(proof)

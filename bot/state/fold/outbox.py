@@ -215,7 +215,8 @@ def _heir(older: Pending, newer: Pending) -> Pending:
 
 def _keep_spoken(branch: State, pending: Pending, done: Done, index: Index) -> None:
     """Track a reply that may have to be withdrawn, for :data:`SPOKEN_WINDOW`; forget a withdrawn one."""
-    item, now = pending.action.item, branch.recorded_at
+    item = pending.action.item
+    now = branch.recorded_at
     before = branch.spoken.get(item, ())
     gone = pending.action.comment if isinstance(pending.action, Withdraw) else None
     kept = tuple(one for one in before if one.comment != gone and one.at > now - SPOKEN_WINDOW)
@@ -245,7 +246,8 @@ def _keep_own(branch: State, pending: Pending, done: Done, index: Index, now: In
         at = before.at if before and done.already and done.text == before.text else now
         edited = before is not None and before.comment == done.comment
         names = {*pending.names, *(before.names if before and edited else ())}
-        as_of, named = done.as_of or Index(0), tuple(sorted(names))
+        as_of = done.as_of or Index(0)
+        named = tuple(sorted(names))
         own = Own(done.comment, done.text, as_of, at, named, details)
         branch.own = branch.own.set(place, own)
     elif stands is False and place in branch.own:

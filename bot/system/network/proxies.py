@@ -32,7 +32,8 @@ def find_proxy(url: httpx.URL) -> Proxy | None:
 
 def is_exempt(url: httpx.URL) -> bool:
     """Whether ``url`` is reached without any proxy."""
-    proxies, host = getproxies(), url.netloc.decode()
+    proxies = getproxies()
+    host = url.netloc.decode()
     if url.host in LOOPBACK or not proxies or proxy_bypass(host):
         return True
     # urllib knows no entry with a scheme, which httpx does.

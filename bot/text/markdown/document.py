@@ -77,8 +77,10 @@ class Line:
         """Offsets into the source of ``text[begin:end]``, which must not be empty."""
         if len(self.pieces) == 1 and self.pieces[0].kind is Kind.TEXT:
             return self.pieces[0].start + begin, self.pieces[0].start + end
-        first, last = self._piece_at(begin), self._piece_at(end - 1)
-        start, stop = self.pieces[first].start, self.pieces[last].end
+        first = self._piece_at(begin)
+        last = self._piece_at(end - 1)
+        start = self.pieces[first].start
+        stop = self.pieces[last].end
         if self.pieces[first].kind is Kind.TEXT:
             start += begin - self.begins[first]
         if self.pieces[last].kind is Kind.TEXT:

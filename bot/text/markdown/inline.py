@@ -191,7 +191,8 @@ def _note_autolink(state: StateInline, notes: Notes, start: int) -> None:
 
 def _note_link(state: StateInline, notes: Notes, start: int) -> None:
     label_end = state.md.helpers.parseLinkLabel(state, start, True)
-    opened, depth = len(state.tokens) - 1, 1
+    opened = len(state.tokens) - 1
+    depth = 1
     while depth:
         opened -= 1
         depth -= state.tokens[opened].nesting
@@ -274,7 +275,8 @@ def _silenced(marks: list[Mark], unread: list[tuple[int, int]]) -> list[Mark]:
     for start, end in unread:
         change[start] = change.get(start, 0) + 1
         change[end] = change.get(end, 0) - 1
-    depth, silenced = 0, []
+    depth = 0
+    silenced = []
     for mark in marks:
         depth += change.get(mark.start, 0)
         silenced.append(mark._replace(kind=Kind.BREAK) if depth else mark)

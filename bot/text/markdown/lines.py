@@ -25,7 +25,8 @@ def cut(
     lines: list[Line] = []
     begin = at = link = 0
     for row, start in zip(content.split("\n"), starts, strict=True):
-        first, last = begin + len(row) - len(row.lstrip()), begin + len(row.rstrip())
+        first = begin + len(row) - len(row.lstrip())
+        last = begin + len(row.rstrip())
         shift = start - begin
         at = _past(marks, at, first)
         link = _past(links, link, first)
@@ -38,7 +39,8 @@ def cut(
         here = [each for each in _until(links, link, last) if each.start >= first]
         if pieces and first < last:
             texts = [piece.text for piece in pieces]
-            begins, text = (0, *accumulate(map(len, texts[:-1]))), "".join(texts)
+            begins = (0, *accumulate(map(len, texts[:-1])))
+            text = "".join(texts)
             anchors = tuple(_anchor(each, shift, pieces, begins) for each in here) if here else ()
             span = (first + shift, last + shift)
             lines.append(Line(*place, *span, inside, tuple(pieces), anchors, begins, text))
@@ -61,7 +63,8 @@ def _until(items: Sequence[Placed], at: int, last: int) -> Iterator[Placed]:
 
 
 def _piece(content: str, mark: Mark, within: tuple[int, int], shift: int) -> Piece:
-    start, end = max(mark.start, within[0]), min(mark.end, within[1])
+    start = max(mark.start, within[0])
+    end = min(mark.end, within[1])
     text = SIGNS.get(mark.kind) or content[start:end].translate(_CONTROLS)
     return Piece(mark.kind, start + shift, end + shift, text)
 

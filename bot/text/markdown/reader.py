@@ -187,7 +187,8 @@ class _Reader:
         for line in cut(content, starts, (Block.HTML, depth), marks, anchors):
             written = self.source[line.start : line.end].lower()
             opened += written.count("<details")
-            folded, opened = opened > 0, opened - written.count("</details")
+            folded = opened > 0
+            opened = opened - written.count("</details")
             if not line.text.strip(SIGNS[Kind.TAG] + " "):
                 continue
             above = self.source[starts[0] : line.start]
@@ -197,7 +198,8 @@ class _Reader:
     def _cell(self, content: str, row: int, begins: dict[int, int]) -> int:
         """The offset of a cell: only blanks and bars are between it and the cell before."""
         if row != self.row:
-            self.row, self.column = row, begins[row] - self.flat[row]
+            self.row = row
+            self.column = begins[row] - self.flat[row]
         at = self.rows[row].index(content, self.column)
         self.column = at + len(content)
         return self.starts[row] + at
@@ -239,7 +241,8 @@ def _next_blank(rows: list[str]) -> list[int]:
 
 def _column(row: str, tail: str, block: Block) -> int:
     """Column of the first character of ``tail``, which ends ``row`` except for blanks and a heading's closing signs."""
-    body, row = tail.strip(), row.rstrip()
+    body = tail.strip()
+    row = row.rstrip()
     closed = row.rstrip("#")
     if block is Block.HEADING and closed != closed.rstrip() and closed.rstrip().endswith(body):
         row = closed.rstrip()

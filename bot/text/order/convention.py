@@ -128,7 +128,8 @@ class _Convention:
             title = folded(phase.line.text)
             is_story = bool(_STORY.search(title))
             if not (follows_story if is_story else _SIDE_BY_SIDE.search(title)):
-                before, beside = before + beside, []
+                before = before + beside
+                beside = []
             starts = [task.line.start for task in tasks]
             if self._has_tags or not self._states_order(phase, starts):
                 self._add_usual(

@@ -65,7 +65,9 @@ class OutlineReader:
     def __init__(self, document: Document, grammar: Grammar, limit: int, awaited: bool) -> None:
         self.source, self.blocks = unfenced(document.source)
         self.document = read(self.source) if self.blocks else document
-        self.grammar, self.limit, self.awaited = grammar, limit, awaited
+        self.grammar = grammar
+        self.limit = limit
+        self.awaited = awaited
         self.found = Outline()
         self.entries = self.found.entries
         self.headings: list[tuple[int, int]] = []
@@ -314,7 +316,8 @@ class OutlineReader:
         is_work = entry.counts is not Counts.NOWHERE and (entry.ticked is not None or stands)
         if is_work or entry.criterion:
             self.found.aside += (one for one, _ in named if one not in stands)
-        mentions, requires = self._mentions(named), _having(Role.REQUIRED, named)
+        mentions = self._mentions(named)
+        requires = _having(Role.REQUIRED, named)
         self.stated.update(requires)
         self.entries[place] = replace(
             entry,
@@ -398,7 +401,8 @@ class OutlineReader:
         above = self.open or self.headings
         under = above[-1][1] if above else None
         span = (lines[0].start, lines[-1].end)
-        requires, blocks = _having(Role.REQUIRED, named), _having(Role.BLOCKED, named)
+        requires = _having(Role.REQUIRED, named)
+        blocks = _having(Role.BLOCKED, named)
         self.entries.append(
             Entry(kind, words, *span, None, mentions, under, (), requires, blocks=blocks)
         )

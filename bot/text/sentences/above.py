@@ -87,7 +87,9 @@ class Above:
             self._outer = (0, None)
         elif context is None and not named:
             context = _continued(self._outer[1], heading)
-        self._heading, self._line, self._child = context, None, None
+        self._heading = context
+        self._line = None
+        self._child = None
         self._awaited = context if _names_blockers(context) else None
 
     def _over(self, named: Named, source: str) -> Over | None:
@@ -98,7 +100,8 @@ class Above:
             line.text
         )
         goes_on = follows or (self._depth == line.depth and self._goes_on(named))
-        self._end, self._depth = line.end, line.depth
+        self._end = line.end
+        self._depth = line.depth
         if self._line is not None and line.depth <= self._line[0] and not goes_on:
             self._line = None
         if named.groups:
@@ -145,7 +148,8 @@ def _read_label(line: Line, grammar: Grammar) -> Over | None:
     if len(line.text) > LONGEST_LABEL:
         return None
     words = tokens(line.text)
-    plain, word = [one.word for one in words if one.word.isalpha()], label(words, grammar)
+    plain = [one.word for one in words if one.word.isalpha()]
+    word = label(words, grammar)
     if 0 < len(plain) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
         if plain[0] in RETRACTED and (len(plain) == 1 or plain[1] in VAGUE):
             return Over(None, void=True) if line.block is not Block.HEADING else None

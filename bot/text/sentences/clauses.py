@@ -102,14 +102,18 @@ class _Sentence:
 def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
     """What is said of each :data:`ITEM` of a line, in order; ``None`` if it is only named."""
     spelt = [one.word for one in words]
-    same, quoted = _is_same_and_closed(words, spelt), _quoted(spelt)
-    first, has_subject = 0, False
+    same = _is_same_and_closed(words, spelt)
+    quoted = _quoted(spelt)
+    first = 0
+    has_subject = False
     ends = [nth for nth, word in enumerate(spelt) if word in ENDS and _ends(words, nth)]
     for last in [*ends, len(words)]:
-        asked, continues = spelt[last : last + 1] == ["?"], spelt[first - 1 : first] == [";"]
+        asked = spelt[last : last + 1] == ["?"]
+        continues = spelt[first - 1 : first] == [";"]
         for at in [nth for nth in range(first, last) if spelt[nth] == ITEM]:
             begin = max(first, at - REACH)
-            before, rest = spelt[begin:at], spelt[at + 1 : min(last, at + REACH)]
+            before = spelt[begin:at]
+            rest = spelt[at + 1 : min(last, at + REACH)]
             found = None
             if not (asked and _asks(before, rest)) and not (at in quoted and at - 1 in quoted):
                 sentence = _Sentence(before, rest, words[at].naming, has_subject, continues)
@@ -126,7 +130,8 @@ def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
 
 def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> Stated | None:
     """``words``: those before the items, and the items."""
-    before, rest = sentence.before, sentence.rest
+    before = sentence.before
+    rest = sentence.rest
     if _is_conditional(before) or _is_retracted(before):
         return None
     kinship = read_kinship(before, rest) if sentence.naming in _WHOLE_ITEM else None
@@ -151,7 +156,8 @@ def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> St
 
 def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
     """Whether ``phrase`` is true now, and may be said of this item."""
-    before, rest = sentence.before, sentence.rest
+    before = sentence.before
+    rest = sentence.rest
     clause = clause_of(before[: phrase.begin])
     other = constructions.is_of_another(before[: phrase.begin - len(clause)], clause)
     if other and phrase.word == NEEDS and before[0] in _CLOSING and before.count(ITEM) == 1:
@@ -183,7 +189,8 @@ def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
 
 
 def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
-    before, rest = sentence.before, sentence.rest
+    before = sentence.before
+    rest = sentence.rest
     if not phrase.direct or not is_whole(before, rest, phrase) or _is_cited(sentence, phrase):
         return False
     if _lists_parts(before, phrase):
@@ -263,13 +270,15 @@ def _quoted(spelt: Sequence[str]) -> set[int]:
     found = set[int]()
     if _CLOSING_QUOTE.keys().isdisjoint(spelt):
         return found
-    opened, closing = 0, ""
+    opened = 0
+    closing = ""
     for nth, word in enumerate(spelt):
         if word == closing:
             found.update(range(opened + 1, nth))
             closing = ""
         elif not closing and word in _CLOSING_QUOTE:
-            opened, closing = nth, _CLOSING_QUOTE[word]
+            opened = nth
+            closing = _CLOSING_QUOTE[word]
     return found
 
 

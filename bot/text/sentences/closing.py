@@ -48,7 +48,8 @@ def as_pull_request(named: Named) -> Named:
 
 
 def _respelt(named: Named) -> Iterator[str]:
-    put_off, spelt = False, [one.word for one in named.words]
+    put_off = False
+    spelt = [one.word for one in named.words]
     for nth, (before, word) in enumerate(pairwise(["", *spelt])):
         put_off = word not in ENDS and (put_off or word in _NOT_YET or (before, word) in _TO_DO)
         keyword = word in _OTHER_FORMS and ITEM in spelt[nth + 1 : nth + 3]

@@ -195,7 +195,8 @@ def stated(before: Sequence[str], behind: Sequence[str]) -> Meaning | None:
     clause = clause_of(before, _ENDS)
     if not (UNSURE.isdisjoint(clause) and PAST.isdisjoint(clause)):
         return None
-    joined, rest = " ".join(clause), " ".join(behind).removeprefix(") ")
+    joined = " ".join(clause)
+    rest = " ".join(behind).removeprefix(") ")
     apposed = before[-1:] == ["("] and behind[:1] == [")"]  # "the parser (#3) has to land first"
     direct = apposed or not before or before[-1] not in PREPOSITIONS
     if clause and ITEM not in clause and "did not" not in joined:

@@ -116,7 +116,9 @@ def _parted(members: list[Member], text: str) -> list[list[Member]]:
 
 
 def _group(members: Sequence[Member], text: str) -> Group:
-    begin, end, names = members[0].begin, 0, False
+    begin = members[0].begin
+    end = 0
+    names = False
     for one in members:
         end = max(end, one.end)
         names = names or isinstance(one, Sighting) or one.mention is not None

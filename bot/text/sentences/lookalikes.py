@@ -128,7 +128,8 @@ def _without(text: str, taken: Sequence[Sighting | Lookalike]) -> str:
 
 def _after_a_name(line: Line, seen: Sighting, grammar: Grammar) -> Sighting | Lookalike:
     """A lookalike for ``QUAYSIDE #29``, but not ``the public API #29``: a name follows no noun or adjective."""
-    text, at = line.text, seen.begin
+    text = line.text
+    at = seen.begin
     if seen.mention.repo or text[at] != "#" or not text[at - 1 : at].isspace():
         return seen
     *earlier, word = text[max(0, at - 100) : at - 1].rsplit(None, 2) or [""]
@@ -169,7 +170,8 @@ def _shaped(line: Line, text: str, source: str, grammar: Grammar) -> Iterator[Lo
             elif len(code) < 300 and _is_shaped(_SHAPES.fullmatch(code), grammar):
                 yield Lookalike(begin, end, line.span(begin, end))
         elif _is_shaped(match, grammar) and _is_unbroken(line, begin, end):
-            name, number = match["name"] or match["key"] or "", match["apart"] or match["keyed"]
+            name = match["name"] or match["key"] or ""
+            number = match["apart"] or match["keyed"]
             meant = _reference(name, number, grammar) if number else None
             yield Lookalike(begin, end, line.span(begin, end), meant)
 
@@ -187,7 +189,8 @@ def _is_shaped(match: re.Match[str] | None, grammar: Grammar) -> bool:
 def _numbered(line: Line, text: str, grammar: Grammar) -> Iterator[Lookalike]:
     reached = 0
     for match in _unsigned(text):
-        name, (begin, end) = match["name"], match.span()
+        name = match["name"]
+        (begin, end) = match.span()
         if begin >= reached and _is_name(name, grammar):
             reached = end
             own = name.casefold() not in grammar.aliases

@@ -35,6 +35,7 @@ def _is_slip(known: str, written: str) -> bool:
         (nth for nth, (one, other) in enumerate(pairs) if one != other),
         min(len(known), len(written)),
     )
-    one, other = known[at:], written[at:]
+    one = known[at:]
+    other = written[at:]
     swapped = one[:2] == other[:2][::-1] and one[2:] == other[2:]
     return swapped or one[1:] in (other[1:], other) or other[1:] == one

@@ -61,7 +61,8 @@ def _of_list(entries: Sequence[Named], source: str) -> Iterator[tuple[int, State
 
 def _order(entries: Sequence[Named], source: str) -> tuple[bool, bool] | None:
     """Whether the entry next to the trunk comes first, and whether that is sure; ``None`` if it is not a stack."""
-    first, last = entries[0].line, entries[-1].line
+    first = entries[0].line
+    last = entries[-1].line
     if _is_trunk(first, source) or _is_trunk(last, source):
         return _is_trunk(first, source), True
     around = f"{source[max(0, first.start - _NEAR) : first.start]}\n{source[last.end : last.end + _NEAR]}"
@@ -85,7 +86,8 @@ def _in_line_with(entries: Sequence[Named], here: int) -> list[int]:
     depths = [one.line.depth for one in entries]
     if len({depth for depth, one in zip(depths, entries, strict=True) if one.names}) <= 1:
         return [nth for nth in range(len(entries)) if nth != here]
-    found, depth = [], depths[here]
+    found = []
+    depth = depths[here]
     for nth in range(here - 1, -1, -1):
         if depths[nth] < depth:
             found.append(nth)

@@ -75,7 +75,8 @@ def statements_of(
     named: Named, trailers: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
 ) -> Iterator[GroupStatement]:
     """The statement about each group of the line. ``over``: what a heading or label above says of it."""
-    text, form = named.line.text, is_unticked(named, source)
+    text = named.line.text
+    form = is_unticked(named, source)
     last: GroupStatement | None = None
     reached = nth = 0
     for group, statement in zip(named.groups, stated(named.words, grammar), strict=True):
@@ -104,7 +105,8 @@ def statements_of(
         else:
             yield _weakened(found, over)
         if not remark:
-            last, reached = found, group.end
+            last = found
+            reached = group.end
 
 
 def _is_waiting(found: GroupStatement, label: Trailer, over: Over | None) -> bool:
@@ -146,7 +148,8 @@ def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
     """Whether an entry is about its first items: ``#3 …``, ``A1 (#3) …``, ``Load tests (#3)``. ``None``: surely not."""
     if named.opens:
         return True
-    line, group = named.line, named.groups[0]
+    line = named.line
+    group = named.groups[0]
     before = [word.word for word in named.words if word.end <= group.begin]
     if ITEM_KINDS.issuperset(before):
         return True

@@ -84,7 +84,8 @@ def _row(
     own: bool,
 ) -> Iterator[Noted]:
     """``own``: every column is a relation, so all rows are about this item."""
-    first, naming = row[0], [cell for cell in row if cell.names]
+    first = row[0]
+    naming = [cell for cell in row if cell.names]
     field = _field(row, grammar)
     of_this = own or any(is_self(cell.words) for cell in row)
     denied = any([word.word for word in cell.words] in (["no"], ["non"]) for cell in row)

@@ -57,7 +57,8 @@ def tokens(text: str, items: Sequence[Token] = (), breaks: Container[int] = ()) 
 
 def _spell(found: list[Token], text: str, span: tuple[int, int], breaks: Container[int]) -> None:
     for match in _TOKEN.finditer(text, *span):
-        word, (start, end) = match[0], match.span()
+        word = match[0]
+        (start, end) = match.span()
         if start in breaks:
             found.append(Token(NEW_LINE, start, end))
         elif word.isascii() and word.isalnum():

@@ -72,9 +72,11 @@ def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar)
     ]
     if not labels:
         return []
-    text, breaks = _masked(line.text, groups), sorted(line.breaks(source))
+    text = _masked(line.text, groups)
+    breaks = sorted(line.breaks(source))
     limits = [*(match.start() for match, *_ in labels[1:]), len(text)]
-    found, nth = [], 0
+    found = []
+    nth = 0
     for (match, name, inverse), limit in zip(labels, limits, strict=True):
         while nth < len(breaks) and breaks[nth] < match.end():
             nth += 1
@@ -146,7 +148,8 @@ def _masked(text: str, groups: Sequence[Group]) -> str:
 def _trailer(text: str, label: int, begin: int, limit: int, wording: str) -> Trailer:
     """The value ends with its sentence."""
     blank = _BLANK.match(text, begin, max(begin, limit))
-    begin, depth = blank.end() if blank else begin, 0
+    begin = blank.end() if blank else begin
+    depth = 0
     for sign in _END.finditer(text, begin, limit):
         depth = max(0, depth + (sign[0] == "(") - (sign[0] == ")"))
         if not depth and sign[0] != ")" and sign.start() > begin:

@@ -56,7 +56,8 @@ class WorkflowRunEvent(InRepository, kw_only=True):
 
 def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound | None:
     """``None`` for a run that cannot have passed or failed, or that is none of the repository's workflows."""
-    run, repository = event.workflow_run, event.repository
+    run = event.workflow_run
+    repository = event.repository
     name = run.name or run.path
     cancelled = run.conclusion == CANCELLED and not is_gate(name)
     failed = cancelled or FAILED.get(run.conclusion or "")
@@ -173,7 +174,8 @@ class PushEvent(InRepository, kw_only=True):
 
 def _check_ended(collector: TextCollector, event: CheckRunEvent) -> Inbound | None:
     """``None`` for a job of GitHub Actions: its workflow run is logged."""
-    check, home = event.check_run, event.repository
+    check = event.check_run
+    home = event.repository
     failed = FAILED.get(check.conclusion or "")
     if (
         failed is None

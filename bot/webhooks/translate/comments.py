@@ -45,7 +45,8 @@ def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool
 
     Where GitHub does not say when a review was changed, the time of its pull request is used.
     """
-    review, pull = event.review, event.pull_request
+    review = event.review
+    pull = event.pull_request
     verdict = verdict_of(review.state)
     if not (review.body or verdict or edited):
         return None
@@ -81,7 +82,8 @@ def _written(
     comment = parts.comment
     place = Place(event.repository.id, parts.item.number, parts.id)
     before = event.changes.body.from_ if event.changes and event.changes.body else None
-    author, source = actor(comment.user), collector.source(event)
+    author = actor(comment.user)
+    source = collector.source(event)
     # the text of an ignored bot's own comment, such as one by ecos, is kept only if a restored ledger may need it
     ignored = collector.ignores(author, place.repo) and author.id == source.sender.id
     kept = not ignored or is_question_or_answer(comment.body or "")

@@ -69,7 +69,8 @@ class TextCollector:
         """The item with what people wrote: sections by ecos are left out."""
         read = item.read(RepoName(home.owner.login, home.name), NOBODY, kind)
         place = Place(home.id, item.number)
-        standing, body = self._ids.standing, None
+        standing = self._ids.standing
+        body = None
         title = standing(place, read.title) or self.lay_aside(read.title, place)
         if read.body:
             body = standing(place, read.body) or self.lay_aside(read.body, place)
@@ -87,7 +88,8 @@ def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
 
 def former_name(event: RepositoryEvent) -> RepoName | None:
     """The name that people knew: before the repository was renamed, or belonged to somebody else."""
-    repository, changes = event.repository, event.changes
+    repository = event.repository
+    changes = event.changes
     match changes:
         case RepositoryChanges(repository=Renamed(name=Before(from_=str(name)))):
             return RepoName(repository.owner.login, name)

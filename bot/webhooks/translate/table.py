@@ -98,7 +98,8 @@ def _installation_changed(
 ) -> Inbound:
     installation = InstallationId(event.installation.id)
     account = actor(event.installation.account)
-    added, removed = event.repositories_added or (), event.repositories_removed or ()
+    added = event.repositories_added or ()
+    removed = event.repositories_removed or ()
     if change is InstallationChange.DELETED:
         removed = event.repositories or ()
     elif change is not InstallationChange.REPOSITORIES:

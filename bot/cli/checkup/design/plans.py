@@ -14,7 +14,8 @@ from bot.work.status import for_readers
 
 
 def master_cycles(setup: Setup) -> Iterator[Finding]:
-    state, plans = setup.state, masters(setup.state)
+    state = setup.state
+    plans = masters(setup.state)
     if not setup.ledger:
         yield unchecked("circles", "The links between master issues are in the ledger.")
         return

@@ -39,7 +39,8 @@ def replicas(setup: Setup) -> Iterator[Finding]:
         yield from _pbft(group)
         yield from _gates(setup.state, "Give the ruleset a bypass, and accept this finding.")
     else:
-        size, etcd = setup.members, group.engine == "etcd"
+        size = setup.members
+        etcd = group.engine == "etcd"
         needed = 1 if etcd else size // 2 + 1
         reason = (
             f"With {'etcd' if etcd else 'Raft'}, {size - needed} of {size} members may fail "
@@ -165,7 +166,8 @@ def trust(setup: Setup) -> Iterator[Finding]:
         yield Finding("distrust:parties", reason, _ONE_PARTY, Level.WRONG)
     if setup.parties is not None or setup.group is None or setup.members == 1:
         return
-    hosts, sides = {*setup.group.machines.values()}, _sides(setup.state)
+    hosts = {*setup.group.machines.values()}
+    sides = _sides(setup.state)
     if len(hosts) == 1 and None not in hosts:
         return
     if len(sides) > 1:

@@ -37,8 +37,10 @@ def deadlines(setup: Setup) -> Iterator[Finding]:
 
 
 def _model_retries(crews: CrewSettings) -> Iterator[Finding]:
-    tries, each = crews.model.attempts, crews.model.timeout // 1000
-    calling, pauses = (tries - 1) * each, PAUSE * (2 ** (tries - 1) - 1)
+    tries = crews.model.attempts
+    each = crews.model.timeout // 1000
+    calling = (tries - 1) * each
+    pauses = PAUSE * (2 ** (tries - 1) - 1)
     retries = f"A call to the model gets {tries} tries of {each} s"
     if crews.deadline / 1000 <= calling + pauses:
         yield Finding(
@@ -88,7 +90,8 @@ def single_points(setup: Setup) -> Iterator[Finding]:
 
 
 def queues(setup: Setup) -> Iterator[Finding]:
-    found, alone = setup.queues, setup.members == 1
+    found = setup.queues
+    alone = setup.members == 1
     for name in (one for one in QUEUES if one not in found.local):
         if not setup.ledger:
             yield unchecked(

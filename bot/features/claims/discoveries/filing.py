@@ -100,7 +100,8 @@ def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> 
 
 def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
     """Record the links of the new issue, since texts by ecos state none."""
-    action, filed = pending.action, done.details.get(IssueFiled)
+    action = pending.action
+    filed = done.details.get(IssueFiled)
     if not isinstance(action, FileIssue) or filed is None:
         return
     placement = action.placement
@@ -137,8 +138,10 @@ def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
         if home is None or home.installation is None or not may_know(state, item.repo, repo):
             return task
         task = replace(task, repo=home.snapshot.name, installation=home.installation)
-        audience, name = replace(audience, where=home.snapshot), str(ref_of(state, item))
-    by, body = action.by, audience.words(action.body) if action.body else None
+        audience = replace(audience, where=home.snapshot)
+        name = str(ref_of(state, item))
+    by = action.by
+    body = audience.words(action.body) if action.body else None
     head = TEXTS[audience.language].filed(agent=by.agent, login=by.login, name=Markdown(name))
     text = f"{head}\n\n{fenced(body)}" if body else str(head)
     title = audience.words(action.title)
@@ -147,7 +150,8 @@ def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
 
 
 def _make_mark(action: FileIssue, title: str, body: str) -> DiscoveryMark:
-    placement, call = action.placement, _digest_call(action, title, body)
+    placement = action.placement
+    call = _digest_call(action, title, body)
     if placement is None:
         return DiscoveryMark(Kinship.RELATED, action.item, None, Permission.TRIAGE, call)
     right = placement.provenance.right

@@ -29,7 +29,8 @@ class DiscoveryMark:
 
 
 def write_discovery_mark(mark: DiscoveryMark) -> str:
-    item, plan = _write_item(mark.item), _write_item(mark.plan)
+    item = _write_item(mark.item)
+    plan = _write_item(mark.plan)
     return f"\n\n<!-- ecos:found {mark.kinship} {item} {plan} {mark.right.name} {mark.call} -->"
 
 

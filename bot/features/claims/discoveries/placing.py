@@ -34,7 +34,8 @@ class IssuePlaced(Fact):
 def placed(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PlacingDue):
         return NOTHING
-    item, state = inbound.item, situation.known
+    item = inbound.item
+    state = situation.known
     if (unplaced := UNPLACED.of(state).get(item)) is None:
         return NOTHING
     declared = (

@@ -78,7 +78,9 @@ def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
     """Declare the links with at most the right that the agent had."""
     if not isinstance(inbound, DiscoveryFound):
         return NOTHING
-    new, mark, state = inbound.item, inbound.mark, situation.known
+    new = inbound.item
+    mark = inbound.mark
+    state = situation.known
     if new not in state.items or new in DISCOVERED.of(state):
         return NOTHING
     right = Permission.TRIAGE if mark.right.covers(Permission.TRIAGE) else mark.right

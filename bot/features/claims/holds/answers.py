@@ -37,7 +37,8 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
         return _submitted(inbound, situation)
     if not isinstance(inbound, (CommentWritten, CommentDeleted, ItemWritten)):
         return NOTHING
-    item, state = inbound.item.id, situation.known
+    item = inbound.item.id
+    state = situation.known
     if not (questions := QUESTIONS.of(state).get(item)):
         return NOTHING
     facts: list[Fact] = []
@@ -56,7 +57,8 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
 
 def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
     """Ecos quotes the answer on the issue, where the question is."""
-    item, question = form.item, open_question(form.item, situation.known)
+    item = form.item
+    question = open_question(form.item, situation.known)
     right = submitter(form.by, item.repo, situation).right
     if not (_is_person(form.by, situation.known) and right.covers(Permission.TRIAGE)):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
@@ -93,7 +95,8 @@ def _follows_recognised(written: CommentWritten, state: State) -> bool:
 
 def _released_before(written: CommentWritten, situation: Situation) -> Iterator[Fact]:
     """End a recognised question at the command that ended it the first time. That command may not run again."""
-    item, comment = written.item.id, written.comment
+    item = written.item.id
+    comment = written.comment
     if not _follows_recognised(written, situation.known) or not _have_rights(written, situation):
         return
     heard = (text for text in situation.heard if text.incoming.origin == Origin(item, comment.id))
@@ -127,8 +130,11 @@ def _writers(written: CommentWritten) -> tuple[Actor, ...]:
 
 
 def _commented(written: CommentWritten, question: Question, situation: Situation) -> Iterator[Fact]:
-    item, comment, state = written.item.id, written.comment, situation.known
-    origin, counted = Origin(item, comment.id), situation.observed.details.get(LinesCounted)
+    item = written.item.id
+    comment = written.comment
+    state = situation.known
+    origin = Origin(item, comment.id)
+    counted = situation.observed.details.get(LinesCounted)
     statement = state.statements.get(origin)
     if statement is not None and (statement.at == GONE or statement.at > comment.updated_at):
         return

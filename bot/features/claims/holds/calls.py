@@ -37,7 +37,8 @@ MOST_READ = 500
 def called(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, (BlockCalled, AskCalled)):
         return NOTHING
-    item, state = inbound.item, situation.known
+    item = inbound.item
+    state = situation.known
     released = release(inbound, state, situation.now)
     if isinstance(released, WorkRefused):
         return Decision((OperatorAnswered((released,)),))

@@ -16,7 +16,8 @@ def _changes(step: Transition) -> Iterator[Change]:
     answers = {fact.item: fact.answer for fact in facts if isinstance(fact, QuestionAnswered)}
     for item, answer in answers.items():
         if answer and (question := open_question(item, step.before)):
-            asker, comment = question.by, anchor(answer.comment) if answer.comment else None
+            asker = question.by
+            comment = anchor(answer.comment) if answer.comment else None
             data: dict[str, Scalar] = {"holder": str(asker), "by": answer.login, "comment": comment}
             yield Change(ANSWERED, item, data=data, inbox=asker.inbox)
 

@@ -30,7 +30,9 @@ def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
     """Record the question or the answer that was read in one of ecos's comments."""
     if not isinstance(inbound, CommentWritten):
         return NOTHING
-    item, comment, details = inbound.item.id, inbound.comment, situation.observed.details
+    item = inbound.item.id
+    comment = inbound.comment
+    details = situation.observed.details
     facts: list[Fact] = []
     if (asked := details.get(QuestionRead)) is not None:
         fact = QuestionRecognised(
@@ -50,7 +52,8 @@ async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
     written = asked.inbound
     if not isinstance(written, CommentWritten) or written.comment.author.id != asked.app.user:
         return (), ()
-    item, body = written.item, written.comment.body
+    item = written.item
+    body = written.comment.body
     is_open_issue = (item.kind, item.state) == (ItemKind.ISSUE, ItemState.OPEN)
     waiting = open_question(item.id, asked.state)
     is_waiting = waiting is not None and waiting.comment == written.comment.id

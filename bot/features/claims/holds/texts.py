@@ -39,12 +39,14 @@ def _answer(message: facts.AnswerPosted, audience: Audience) -> str:
 
 
 def _finish(message: facts.FinishPosted, audience: Audience) -> str:
-    who, quote = _who(message.by, audience), _quote(message.how, audience)
+    who = _who(message.by, audience)
+    quote = _quote(message.how, audience)
     return TEXTS[audience.language].finished(who=who, quote=quote)
 
 
 def _cycle(message: facts.CycleRefused, audience: Audience) -> str:
-    item, blocker = audience.name(message.item), audience.name(message.blocker)
+    item = audience.name(message.item)
+    blocker = audience.name(message.blocker)
     return TEXTS[audience.language].cycle(item=item, blocker=blocker)
 
 

@@ -31,7 +31,8 @@ class Status:
     finished: bool = False
 
 
-NO_WORK, FINISHED = Status(), Status(finished=True)
+NO_WORK = Status()
+FINISHED = Status(finished=True)
 
 
 class _Watched(Transient[Any, Any]):
@@ -56,8 +57,10 @@ class Progress:
         self.state = state = State().transient()
         self.status: dict[IssueId, Status] = {}
         self.link_changes = 0
-        self._items, self._links = set[IssueId](), set[Link]()
-        state.items, state.links = _Watched(self._items), _Watched(self._links)
+        self._items = set[IssueId]()
+        self._links = set[Link]()
+        state.items = _Watched(self._items)
+        state.links = _Watched(self._links)
         state.tables = state.tables.update({one.name: _Watched(self._items) for one in TABLES})
         self._shapes: dict[IssueId, object] = {}
         self._work = for_readers(state, None)
@@ -74,12 +77,14 @@ class Progress:
         self._items.update(end for link in self._links for end in (link.source, link.target))
         if not self._items:
             return
-        earlier, self._work = self._work, for_readers(state, None)
+        earlier = self._work
+        self._work = for_readers(state, None)
         self._work.reuse(earlier, self._items)
         found = affected(dict.fromkeys(self._items, True), self._shapes.get, self._work)
         for item in {*found, *self._items}:
             self._shapes[item] = shape(item, self._work) if item in state.links_of else None
-            before, after = self.status.get(item, NO_WORK), _status(item, self._work)
+            before = self.status.get(item, NO_WORK)
+            after = _status(item, self._work)
             if before != after:
                 self.status[item] = after
                 yield item, before, after
@@ -102,11 +107,13 @@ def _status(item: IssueId, work: Work) -> Status:
     state = work.state
     if not is_backlog(item, work):
         return FINISHED if is_done(item, state) else NO_WORK
-    known, blocked = taken(item, state), bool(work.obstacles(item))
+    known = taken(item, state)
+    blocked = bool(work.obstacles(item))
     if known is None:
         return Status(ready=not work.standing(item).reasons, blocked=blocked)
     if known.stage is Stage.MERGED:
         return FINISHED
-    claim, assigned = CLAIMS.of(state).get(item), marked(item, state).theirs
+    claim = CLAIMS.of(state).get(item)
+    assigned = marked(item, state).theirs
     holders = (str(claim.holder),) if claim else tuple(f"@{one}" for one in assigned)
     return Status(False, holders, known.stage in (Stage.CLAIMED, Stage.ASSIGNED), blocked)

@@ -162,7 +162,8 @@ class Report:
 
 def report(samples: Samples, figures: Sequence[Figure], issue: IssueId | None = None) -> Report:
     """A team's work is what its master issue waits or waited for, by the links at the end of the log."""
-    state, found = samples.state, defaultdict[IssueId, list[Sample]](list)
+    state = samples.state
+    found = defaultdict[IssueId, list[Sample]](list)
     for item, some in samples.found.items():
         found[state.moved.get(item, item)] += some
     teams = {

@@ -68,7 +68,8 @@ class Samples:
             self.found[item].append((worker, what, value))
 
     def _read(self, committed: Committed) -> None:
-        entry, state = committed.entry, self.state
+        entry = committed.entry
+        state = self.state
         payload = codec.decode(entry) if committed.first else None
         self._now = entry.recorded_at
         if not state.applied:

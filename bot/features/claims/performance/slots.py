@@ -61,7 +61,9 @@ class Slots:
     """The log lacks the rights of authors. So an issue is for runners if it is approved, or its author's was taken."""
 
     def __init__(self, progress: Progress, since: Instant) -> None:
-        self._progress, self._since, self._now = progress, since, since
+        self._progress = progress
+        self._since = since
+        self._now = since
         self._found: list[Measured] = []
         self._ended: list[tuple[IssueId, Attempt]] = []
         self._runners: dict[tuple[str, str], _Runner] = {}
@@ -76,7 +78,8 @@ class Slots:
 
     def wait(self, now: Instant) -> None:
         """Count the free slots up to ``now``. A ready issue keeps only one slot waiting."""
-        spent, self._now = now - max(self._now, self._since), now
+        spent = now - max(self._now, self._since)
+        self._now = now
         given = set[IssueId]()
         for key, runner in [*self._runners.items()]:
             if not runner.busy and now - runner.seen > GONE:
@@ -114,7 +117,8 @@ class Slots:
         for booking, attempt in self._running.values():
             self._time(booking.item, attempt, booking.seen, booking.time)
         yield from self._found
-        state, numbers = self._progress.state, dict[IssueId, int]()
+        state = self._progress.state
+        numbers = dict[IssueId, int]()
         for item, attempt in self._ended:
             now = state.moved.get(item, item)
             stored = _attempt(now, attempt.profile, attempt.token, state)
@@ -138,12 +142,14 @@ class Slots:
                 self._begin(booking, attempt)
 
     def _begin(self, booking: Booking, attempt: Attempt) -> None:
-        state, item = self._progress.state, booking.item
+        state = self._progress.state
+        item = booking.item
         self._running[booking.token] = booking, attempt
         runner = self._runners.setdefault(
             (attempt.profile, booking.runner), _Runner(attempt.profile)
         )
-        runner.slots, runner.busy = attempt.slots, runner.busy + 1
+        runner.slots = attempt.slots
+        runner.busy = runner.busy + 1
         self._found += runner.unsure
         runner.unsure.clear()
         author = item.repo, state.items[item].author.id
@@ -161,7 +167,8 @@ class Slots:
         return plan, state.policy_hash, agent_named(runner.profile, state)
 
     def _scan(self, runner: _Runner) -> None:
-        plan, runner.scanned = runner.aim[0], (self._now, self._setting(runner))
+        plan = runner.aim[0]
+        runner.scanned = (self._now, self._setting(runner))
         runner.planned = None if plan is None else {*plan_work(plan, self._progress.state)}
         items = sorted(runner.planned or ()) or self._progress.status
         runner.ready = {item: None for item in items if self._is_for(runner, item)}
@@ -169,7 +176,8 @@ class Slots:
     def _end(self, profile: str, booking: Booking) -> None:
         _, begun = self._running.pop(booking.token)
         runner = self._runners[profile, booking.runner]
-        runner.busy, runner.seen = runner.busy - 1, self._now
+        runner.busy = runner.busy - 1
+        runner.seen = self._now
         attempt = _attempt(booking.item, profile, booking.token, self._progress.state)
         if attempt is None or attempt.ending is None:  # its issue was deleted
             attempt = replace(begun, ending=Ending.STOPPED, time=booking.time, cost=booking.cost)
@@ -178,13 +186,15 @@ class Slots:
             self._ended.append((booking.item, attempt))
 
     def _time(self, item: IssueId, attempt: Attempt, until: Instant, live: int) -> None:
-        held, counted = until - attempt.began, until - max(attempt.began, self._since)
+        held = until - attempt.began
+        counted = until - max(attempt.began, self._since)
         if counted > 0:
             self._found.append((item, attempt.profile, "slot-time", counted))
             self._found.append((item, attempt.profile, "live", min(live, held) * counted // held))
 
     def _is_for(self, runner: _Runner, item: IssueId) -> bool:
-        state, skills = self._progress.state, runner.aim[1]
+        state = self._progress.state
+        skills = runner.aim[1]
         if not self._progress.status.get(item, NO_WORK).ready:
             return False
         if runner.planned is not None and item not in runner.planned:

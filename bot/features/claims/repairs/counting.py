@@ -53,7 +53,8 @@ def count_new_repair(repair: Repair, pull: IssueId, state: State) -> Repair:
 
 def count_failures(pull: IssueId, state: State) -> Count:
     """Return the count without the repairs that have succeeded since it was stored."""
-    repair, item = repair_of(pull, state), issue_of(pull, state)
+    repair = repair_of(pull, state)
+    item = issue_of(pull, state)
     run = AGENT_RUNS.of(state).get(item) if item else None
     turns = run.used.turns if run else 0
     if run and run.is_running:  # A turn is counted at its end.

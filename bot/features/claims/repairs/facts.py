@@ -70,7 +70,8 @@ def _recount(branch: State, fact: TurnsRecounted, index: Index, now: Instant) ->
 
 
 def _noted(fact: RepairNoted, log: LogText) -> str:
-    name, repair = log.item(fact.item), fact.repair
+    name = log.item(fact.item)
+    repair = fact.repair
     if repair is None:
         return f"{name} gets no more repairs"
     return (

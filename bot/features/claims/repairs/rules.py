@@ -40,7 +40,8 @@ def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: In
 
     An agent whose bot account opened ``pull`` without a claim has an hour. The terminal's work may be a person's.
     """
-    claim, repair = CLAIMS.of(state).get(item), repair_of(pull, state)
+    claim = CLAIMS.of(state).get(item)
+    repair = repair_of(pull, state)
     if marked(item, state).theirs or (
         claim and (claim.stage is not Stage.IN_REVIEW or not claim.holder.agent)
     ):
@@ -61,12 +62,14 @@ def begun(
     call: WorkCalled, lasting: Duration, state: State, now: Instant
 ) -> tuple[Fact, ...] | Reason:
     """The facts of a claim for the repair of the call's pull request."""
-    item, pull = call.item, pull_to_repair(call.item, state)
+    item = call.item
+    pull = pull_to_repair(call.item, state)
     if pull is None or pull != call.pull:
         return Reason.NOT_READY
     if not may_take(call.by, item, pull, state, now):
         return Reason.TAKEN
-    count, claim = count_failures(pull, state), CLAIMS.of(state).get(item)
+    count = count_failures(pull, state)
+    claim = CLAIMS.of(state).get(item)
     repair = count_new_repair(count.repair, pull, state)
     handed = tuple(cause.key for cause in causes(pull, state))
     repair = replace(
@@ -119,7 +122,8 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
 
 def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:
     """What the holder's ``done`` adds. It answers only the causes that the repair began with."""
-    claim, facts = CLAIMS.of(state).get(call.item), list[Fact]()
+    claim = CLAIMS.of(state).get(call.item)
+    facts = list[Fact]()
     if claim and claim.repairs and claim.pull:
         repair = repair_of(claim.pull, state)
         answered = (*repair.answered, *repair.handed)

@@ -36,7 +36,8 @@ CLOCK_SKEW = 60_000
 
 
 def noticed(inbound: Inbound, situation: Situation) -> Decision:
-    state, facts = situation.known, list[Fact]()
+    state = situation.known
+    facts = list[Fact]()
     for pull in _pulls(inbound, state):
         before = repair_of(pull, state)
         if not _may_be_own(state.items[pull], state):
@@ -86,7 +87,8 @@ def maker_of(pull: IssueId, state: State) -> str:
 
     A runner opens it as any person, and names it.
     """
-    author, created = state.items[pull].author, state.items[pull].created_at
+    author = state.items[pull].author
+    created = state.items[pull].created_at
     if bot_works_in(author, pull.repo, state) and (agent := agent_of_bot(author.login, state)):
         return agent.name
     for item in sorted(closed_by(pull, state)):
@@ -109,14 +111,17 @@ def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
         case ReviewDismissed(_, _, review, reviewer):
             return _judged(repair, reviewer, review, Verdict.DISMISSED)
         case CommentWritten(item=pull, comment=review, verdict=Verdict() as verdict):
-            state, reviewer, repo = situation.known, review.author, pull.id.repo
+            state = situation.known
+            reviewer = review.author
+            repo = pull.id.repo
             has_rights = situation.right(reviewer.id, repo).covers(Permission.TRIAGE)
             if not (has_rights or bot_works_in(reviewer, repo, state)):
                 return repair
             judged = _judged(repair, reviewer, review.id, verdict)
             if judged is repair or verdict is not Verdict.CHANGES_REQUESTED:
                 return judged
-            at, key = review.created_at, f"review:{review.id}"
+            at = review.created_at
+            key = f"review:{review.id}"
             heads = _heads(pull.id, inbound.commit, at, state)
             request = Request(
                 key, situation.now, heads, reviewer.id, review.id, at, by_agent=reviewer.bot
@@ -143,7 +148,8 @@ def _rank(review: CommentId, verdict: Verdict) -> int:
 
 def _judged(repair: Repair, reviewer: Actor, review: CommentId, verdict: Verdict) -> Repair:
     """Without the reviewer's earlier request; ``repair`` itself if a newer verdict is known."""
-    ranks, rank = dict(repair.verdicts), _rank(review, verdict)
+    ranks = dict(repair.verdicts)
+    rank = _rank(review, verdict)
     if ranks.get(reviewer.id, 0) >= rank:
         return repair
     approvers = {*repair.approvers} - {reviewer.id}

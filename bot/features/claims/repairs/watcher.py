@@ -48,7 +48,8 @@ class RepairWatcher(FeatureWorker):
 
     def _find_due(self) -> list[IssueId]:
         """Find the pull requests that need a decision, and do not wait for one already."""
-        state, inbounds = self._context.state, self._context.inbounds.values()
+        state = self._context.state
+        inbounds = self._context.inbounds.values()
         waiting = {inbound.item for inbound in inbounds if isinstance(inbound, RecountDue)}
         pulls = (pull for pull in REPAIRS.of(state) if pull not in waiting)
         return sorted(pull for pull in pulls if _find_changes(pull, state))

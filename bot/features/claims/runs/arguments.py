@@ -17,7 +17,8 @@ OUTPUT_SIZE = 6_000
 """Characters from the end of an issue's output that the dashboard shows."""
 SUMMARY_SIZE = 8_000
 """Characters of an agent's summary that the bot keeps for the review."""
-MOST_TESTS, TEST_SIZE = 20, 500
+MOST_TESTS = 20
+TEST_SIZE = 500
 """The test commands that it keeps, and the characters of each."""
 
 NEEDS = {

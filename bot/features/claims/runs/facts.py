@@ -204,7 +204,8 @@ def continued(item: IssueId, state: State, now: Instant) -> Run:
 
 
 def _begin(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
-    run, attempt = continued(fact.item, branch, now), replace(fact.attempt, token=index)
+    run = continued(fact.item, branch, now)
+    attempt = replace(fact.attempt, token=index)
     attempts = (*run.attempts, attempt)[-KEPT_ATTEMPTS:]
     AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
     account = account_of(attempt.profile, branch)
@@ -214,7 +215,8 @@ def _begin(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> Non
 
 
 def _report(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
-    account, new = account_of(fact.profile, branch), fact.booking
+    account = account_of(fact.profile, branch)
+    new = fact.booking
     running = tuple(new if old.token == new.token else old for old in account.running)
     ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
 
@@ -222,7 +224,8 @@ def _report(branch: State, fact: AttemptReported, index: Index, now: Instant) ->
 def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
     if (booking := booking_of(fact.profile, fact.token, branch)) is None:
         return
-    account, run = account_of(fact.profile, branch), AGENT_RUNS.of(branch).get(fact.item)
+    account = account_of(fact.profile, branch)
+    run = AGENT_RUNS.of(branch).get(fact.item)
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
     counts_today = fact.ending not in NOT_STARTED or fact.ending is Ending.AGENT_FAILED
     use = Use(int(counts_today), 0, fact.time, fact.cost or 0)
@@ -268,10 +271,8 @@ def _charge(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> 
     run = AGENT_RUNS.of(branch).get(fact.item)
     if run is None or (old := attempt_in(run, fact.profile, fact.token)) is None:
         return
-    change, new = (
-        Use(cost=fact.cost - (old.cost or 0)),
-        replace(old, cost=fact.cost, estimated=False),
-    )
+    change = Use(cost=fact.cost - (old.cost or 0))
+    new = replace(old, cost=fact.cost, estimated=False)
     counts = change.cost > 0 or old is run.attempts[-1] or run.used == run.total
     run = replace(
         run,

@@ -28,7 +28,8 @@ from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 
 DEFAULTS = {"slots": 1, "attempts": 3, "minutes": 120 * 60_000}
-SMALLEST_PART, SMALLEST_PART_BESIDE_OTHERS = 20, 4
+SMALLEST_PART = 20
+SMALLEST_PART_BESIDE_OTHERS = 4
 """No attempt starts with less than this part of a full allowance, since it would fail. Others may leave more."""
 
 
@@ -56,7 +57,8 @@ class Budget:
     @property
     def pause(self) -> Pause | None:
         """A capacity of 0 in the roster is a person's pause, too."""
-        listed, pause = profiles(self.state).get(self.profile), self.account.pause
+        listed = profiles(self.state).get(self.profile)
+        pause = self.account.pause
         if listed is not None and listed.capacity == 0:
             return Pause()
         return pause if pause and pause.is_in_force(self.now) else None

@@ -15,7 +15,9 @@ def _runs(parts: Parts) -> "RunService":
     return parts[RunService]
 
 
-READS, AGAIN, RUNNER = Effect.READS, Effect.IDEMPOTENT, Right.RUNNER
+READS = Effect.READS
+AGAIN = Effect.IDEMPOTENT
+RUNNER = Right.RUNNER
 
 ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _runs(bot).enroll, AGAIN)
 IS_PLAN = Operation(

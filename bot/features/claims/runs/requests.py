@@ -47,7 +47,8 @@ def decide_request(inbound: Inbound, situation: Situation) -> Decision:
     """Record the request. The answer has a message only if it is refused."""
     if not isinstance(inbound, RunCalled):
         return NOTHING
-    item, state = inbound.item, situation.known
+    item = inbound.item
+    state = situation.known
     if not is_workable(item, state):
         return Decision((OperatorAnswered((WorkRefused(item, Reason.NO_WORK),)),))
     facts: tuple[Fact, ...] = (RunRequested(item, inbound.request), OperatorAnswered(()))

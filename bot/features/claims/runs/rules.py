@@ -71,7 +71,8 @@ _MAY_BE_OUTAGES = (Ending.NO_CHANGE, Ending.CRASHED, Ending.SILENT, Ending.TESTS
 
 def called(inbound: Inbound, situation: Situation) -> Decision:
     """The answer has no message: the caller reads in the state what became of its call."""
-    state, now = situation.known, situation.now
+    state = situation.known
+    now = situation.now
     match inbound:
         case StartCalled():
             decision = started(inbound, state, now)
@@ -98,8 +99,11 @@ def gap(booking: Booking) -> Duration:
 
 
 def started(call: StartCalled, state: State, now: Instant) -> Decision:
-    item, profile, slot = call.item, call.by.agent, call.by.instance
-    budget, turn = budget_of(profile, state, now, call.declared), call.pull is not None
+    item = call.item
+    profile = call.by.agent
+    slot = call.by.instance
+    budget = budget_of(profile, state, now, call.declared)
+    turn = call.pull is not None
     busy = is_running(item, state) or any(b.slot == slot for b in budget.account.running)
     if busy or need_of(item, state) or budget.obstacle(call.runner):
         return NOTHING
@@ -190,7 +194,8 @@ def time_until_lost(booking: Booking, now: Instant) -> int:
 
 
 def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
-    time, cost = max(call.time, booking.time), larger(call.cost, booking.cost)
+    time = max(call.time, booking.time)
+    cost = larger(call.cost, booking.cost)
     refused = call.ending in (Ending.SIGN_IN, Ending.QUOTA)
     estimated = cost is None and time > 0 and not refused and booking.largest_allowance is not None
     cost = booking.largest_allowance if estimated else cost
@@ -226,7 +231,8 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
     state = situation.known
     if (booking := booking_of(call.profile, call.token, state)) is None:
         return Decision(charged_late(call, state))
-    item, ended = booking.item, charged(call, booking)
+    item = booking.item
+    ended = charged(call, booking)
     if ended.pull and not call.delivery and _is_for_tests(booking, call.profile, state):
         ended = replace(ended, only_tested=True)
     settled = _settle_claim(call, ended, booking, situation)
@@ -247,7 +253,8 @@ def _settle_claim(
 ) -> Decision:
     """End the attempt, and put its claim into review or release it."""
     state = situation.known
-    item, claim = booking.item, claim_of(booking, state)
+    item = booking.item
+    claim = claim_of(booking, state)
     if ended.pull is not None:
         facts: tuple[Fact, ...] = (ended,)
         if ended.only_tested:

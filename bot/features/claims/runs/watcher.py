@@ -31,7 +31,8 @@ class RunWatcher(FeatureWorker):
         changed = context.watch(_while_running)
         context.watch(lambda _: context.since, changed)
         while True:
-            looked, deadlines = context.now, self._deadlines()
+            looked = context.now
+            deadlines = self._deadlines()
             for at, profile, booking in deadlines:
                 if at <= looked:
                     cause = f"attempt:{booking.token}@{context.state.applied}"
@@ -41,8 +42,10 @@ class RunWatcher(FeatureWorker):
 
     async def _ending(self, profile: str, booking: Booking) -> EndCalled:
         """The runner may have opened its pull request just before it was killed. That one still gets its repairs."""
-        context, item = self._context, booking.item
-        call, pull = vanished(profile, booking, context.now), deciding_pull(item, context.state)
+        context = self._context
+        item = booking.item
+        call = vanished(profile, booking, context.now)
+        pull = deciding_pull(item, context.state)
         if booking.turn or pull is None or pull.id.repo != item.repo:
             return call
         branch = branch_in(await shown(context.send, pull.id, context.state), pull.id)
@@ -51,7 +54,8 @@ class RunWatcher(FeatureWorker):
         return replace(call, ending=Ending.PULL_REQUEST, pull=pull.id, branch=branch)
 
     def _deadlines(self) -> list[tuple[Instant, str, Booking]]:
-        context, state = self._context, self._context.state
+        context = self._context
+        state = self._context.state
         ending = {call.token for call in context.inbounds.values() if isinstance(call, EndCalled)}
         return [
             (Instant(max(booking.seen + booking.lasting, context.since + GRACE)), profile, booking)

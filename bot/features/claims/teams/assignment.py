@@ -24,7 +24,8 @@ class Problem:
 
     def greedy(self) -> Assignment:
         """Rank by rank, the best fits come first. A tie keeps an offer, or leaves capacity for later tasks."""
-        turns, offers = defaultdict(list), {}
+        turns = defaultdict(list)
+        offers = {}
         for t, task in enumerate(self.tasks):
             for w, (worker, fit) in enumerate(zip(self.workers, self.fits[t], strict=True)):
                 if fit:

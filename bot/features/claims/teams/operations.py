@@ -18,7 +18,8 @@ def _teams(parts: Parts) -> "Staffing":
     return parts[Staffing]
 
 
-READS, IDEMPOTENT = Effect.READS, Effect.IDEMPOTENT
+READS = Effect.READS
+IDEMPOTENT = Effect.IDEMPOTENT
 
 FORM = Operation("team.form", FormTeam, JsonObject, lambda bot: _teams(bot).form, READS, slow=True)
 ASSIGN = Operation(

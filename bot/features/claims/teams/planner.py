@@ -38,7 +38,8 @@ class Planner:
         self, workers: Sequence[Worker], tasks: Sequence[Task], algorithm: Algorithm
     ) -> Assignment:
         """If the solver fails, the result is that of ``greedy`` and says why."""
-        problem, trouble = await asyncio.to_thread(Problem, workers, tasks), None
+        problem = await asyncio.to_thread(Problem, workers, tasks)
+        trouble = None
         if algorithm is Algorithm.HUNGARIAN:
             try:
                 given = await self._solved(problem)

@@ -36,7 +36,8 @@ class Roster:
         return await asyncio.gather(*map(self._candidate, profiles(self.access.state()).values()))
 
     async def _candidate(self, profile: Profile) -> Candidate:
-        name, state = profile.name, self.access.state()
+        name = profile.name
+        state = self.access.state()
         try:
             if not name.startswith("@"):
                 agent = await caller_of(Grant(name, agent=True), self.access, self.calls.ports)
@@ -94,7 +95,8 @@ class Roster:
         return f"{name} is reset." if stays else f"{name} is removed. Their claims stay."
 
     async def rows(self, _: Caller, __: Nothing) -> list[RosterRow]:
-        candidates, state = await self.candidates(), self.access.state()
+        candidates = await self.candidates()
+        state = self.access.state()
         held = loads(state, candidates)
         offers = Counter(one.worker for one in OFFERS.of(state).values())
         sources = {one.name: "ecosystem.yml" for one in state.policy.profiles}

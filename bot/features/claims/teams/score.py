@@ -39,14 +39,18 @@ class Scorer:
         self, workers: Sequence[Worker], tasks: Sequence[Task], steps: Distances, weights: Weights
     ) -> None:
         workers, tasks = ordered(workers, tasks)
-        self.weights, self.work = weights, 0
+        self.weights = weights
+        self.work = 0
         self.skills = sorted({skill for task in tasks for skill in task.skills})
         self.names: list[str] = []
-        columns, masses, places = [], [], []
+        columns = []
+        masses = []
+        places = []
         for worker, *column in zip(workers, *fits(workers, tasks), strict=True):
             own = [task for task, fit in zip(tasks, column, strict=True) if fit]
             if own and worker.capacity > 0:
-                has, used = levels(worker), set[str]().union(*(task.skills for task in own))
+                has = levels(worker)
+                used = set[str]().union(*(task.skills for task in own))
                 self.names.append(worker.name)
                 columns.append(column)
                 masses.append([has.get(s, 0) if s in used else 0 for s in self.skills])
@@ -65,7 +69,8 @@ class Scorer:
 
     def joined(self, group: Group, candidate: int) -> Group:
         self.work += self.step
-        one, costs = self.alone[candidate], self.costs[candidate]
+        one = self.alone[candidate]
+        costs = self.costs[candidate]
         return Group(
             tuple(sorted((*group.members, candidate))),
             [a if a > b else b for a, b in zip(group.best, one.best, strict=True)],  # noqa: FURB136 faster

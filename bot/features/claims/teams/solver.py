@@ -23,7 +23,8 @@ def solve(gains: list[list[int]], capacities: list[int], loads: list[int]) -> li
     tasks = np.flatnonzero(gain.any(axis=1))
     gain = gain[tasks]
     most = np.minimum(capacities, np.count_nonzero(gain, axis=0))
-    used, before = np.zeros_like(most), np.array(loads)
+    used = np.zeros_like(most)
+    before = np.array(loads)
     for row in gain:
         used[np.argmax((row - before - used) * (used < most))] += 1
     columns = np.minimum(most, 2 * used + len(tasks) // len(most) + 1)

@@ -20,14 +20,16 @@ DEADLINE = 30.0
 
 class SolverProcess:
     def __init__(self, settings: CrewSettings, deadline: float = DEADLINE) -> None:
-        self._settings, self._deadline = settings, deadline
+        self._settings = settings
+        self._deadline = deadline
         self._turn = asyncio.Lock()
         self._process: ChildProcess | None = None
         self._closed = False
 
     async def ask(self, line: bytes, valid: Check) -> dict[int, int]:
         """The worker of each task. Raises Outage. If the call is cancelled, the process is killed."""
-        python, idle = self._settings.python, self._settings.idle
+        python = self._settings.python
+        idle = self._settings.idle
         try:
             async with self._turn, asyncio.timeout(self._deadline):
                 if self._process is not None:
@@ -73,7 +75,8 @@ class SolverProcess:
 
     async def _stop(self) -> str:
         """Returns the last line of its errors."""
-        process, self._process = self._process, None
+        process = self._process
+        self._process = None
         if process is None:
             return ""
         try:

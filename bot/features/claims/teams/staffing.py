@@ -43,14 +43,17 @@ CHUNK = 100
 """Offers in one entry of the log."""
 NAMED = 10
 """So many skills that nobody has are looked up on GitHub."""
-LOOK, PAUSE = 1, 30
+LOOK = 1
+PAUSE = 30
 """Seconds between two looks at the offers, and after one that failed."""
 
 
 class Staffing:
     def __init__(self, roster: Roster, planner: Planner) -> None:
-        self.roster, self._planner = roster, planner
-        self._access, self._ports = roster.access, roster.calls.ports
+        self.roster = roster
+        self._planner = planner
+        self._access = roster.access
+        self._ports = roster.calls.ports
         self._offering = asyncio.Lock()
         self._freshness = roster.calls.replica.freshness
         self._stale = StaleWork(self._freshness)
@@ -83,7 +86,8 @@ class Staffing:
 
     async def _repeat(self, rounds: Mapping[IssueId, Round]) -> None:
         """As one assignment, since they compete for the same capacity; one by one if that is too large."""
-        given, newest = await self._input(*rounds), max(rounds.values(), key=lambda one: one.until)
+        given = await self._input(*rounds)
+        newest = max(rounds.values(), key=lambda one: one.until)
         skills = {skill for one in given.tasks for skill in one.skills}
         if len(rounds) > 1 and (given.left_out or len(skills) > MOST_SKILLS):
             for plan, one in rounds.items():
@@ -93,7 +97,8 @@ class Staffing:
         await self._record(_changes(given, found, rounds), *map(RoundSet, rounds, rounds.values()))
 
     async def _end(self) -> None:
-        state, now = self._access.state(), self._ports.now()
+        state = self._access.state()
+        now = self._ports.now()
         over = (RoundSet(plan, None) for plan, one in ROUNDS.of(state).items() if one.until <= now)
         await self._record(sorted(ended(state, now), key=lambda one: one.item), *over)
 
@@ -140,7 +145,8 @@ class Staffing:
         async with self._offering:
             if asked.apply:
                 await self._end()
-            roster, until = _roster_digest(caller.state), Instant(self._ports.now() + DURATION)
+            roster = _roster_digest(caller.state)
+            until = Instant(self._ports.now() + DURATION)
             given = await self._input(plan)
             found = await self._planner.assign(given.workers, given.tasks, asked.algorithm)
             this = Round(asked.algorithm, until, roster)
@@ -153,11 +159,13 @@ class Staffing:
             fresh = last and last.algorithm is asked.algorithm and until - last.until < FRESH
             if asked.apply and (changes or not fresh) and given.workers:
                 await self._record([*changes, *renewed], RoundSet(plan, this))
-        names, tasks = await self._names(given), {one.name: one for one in given.tasks}
+        names = await self._names(given)
+        tasks = {one.name: one for one in given.tasks}
 
         def row(task: str) -> JsonObject:
             item = given.items[task]
-            known, offer = caller.state.items.get(item), OFFERS.of(caller.state).get(item)
+            known = caller.state.items.get(item)
+            offer = OFFERS.of(caller.state).get(item)
             return {
                 "item": task,
                 "title": caller.words(known.title if known else None),

@@ -49,7 +49,8 @@ class TeamInput:
         *plans: IssueId,
         is_stale: Callable[[IssueId], bool] = lambda _: False,
     ) -> None:
-        self._state, self.candidates = state, candidates
+        self._state = state
+        self.candidates = candidates
         self._seen_by = cache(lambda sees: Work(state, sees.__contains__))
         self.names = skill_names(state)
         self.scopes = {plan: _scope(plan, state) for plan in plans}
@@ -69,7 +70,8 @@ class TeamInput:
         return [_worker(one, busy[one.profile.name]) for one in self.candidates]
 
     def _task(self, name: str, rank: int) -> Task:
-        state, item = self._state, self.items[name]
+        state = self._state
+        item = self.items[name]
         skills = required_skills(item, self.names, state)
         barred = frozenset(
             one.profile.name

@@ -66,7 +66,8 @@ class Backlog:
         self, caller: Caller, plan: IssueId | None, wanted: Selection
     ) -> tuple[Sorted, dict[IssueId, Barrier]]:
         """Like :meth:`sorted`, but the ready issues that the caller may not take are apart."""
-        backlog, barrier = self.sorted(caller, plan, wanted), self.screening.known(caller)
+        backlog = self.sorted(caller, plan, wanted)
+        barrier = self.screening.known(caller)
         ranks = backlog.ready if caller.state.policy.agent_rules != AgentRules() else ()
         barriers = {rank.item: its for rank in ranks if (its := barrier(rank.item))}
         if not barriers:
@@ -92,11 +93,14 @@ class Backlog:
         of_runner: Barriers | None = None,
     ) -> Ranked | None:
         """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
-        state, name = caller.state, str(caller.holder)
-        skipped, offers = {*self.released(caller.holder.agent)}, OFFERS.of(state)
+        state = caller.state
+        name = str(caller.holder)
+        skipped = {*self.released(caller.holder.agent)}
+        offers = OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
         best: tuple[int, Ranked | None] = 2, None
-        board, barrier = self._board(caller), self.screening.known(caller, of_runner)
+        board = self._board(caller)
+        barrier = self.screening.known(caller, of_runner)
         items = board.sorted(plan)
         repairs = self.repairs(caller, plan, wanted)
         answered, others = answered_for(caller.holder, state, caller.ports.now())
@@ -126,7 +130,8 @@ class Backlog:
         return best[1]
 
     def _board(self, caller: Caller) -> Board:
-        state, now = caller.state, caller.ports.now()
+        state = caller.state
+        now = caller.ports.now()
         board = self._boards.pop(caller.sees, None) or Board(state, caller.sees, now)
         if len(self._boards) >= KEPT:
             del self._boards[next(iter(self._boards))]
@@ -147,7 +152,8 @@ class Backlog:
                     del self._boards[sees]
         for fact in payload.facts if isinstance(payload, Decided) else ():
             if isinstance(fact, ClaimEnded) and fact.given_back:
-                claim, ended = CLAIMS.of(before).get(fact.item), fact.item not in CLAIMS.of(after)
+                claim = CLAIMS.of(before).get(fact.item)
+                ended = fact.item not in CLAIMS.of(after)
                 if claim and ended and claim.holder.agent and claim.holder != TERMINAL:
                     items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))
                     items.append(fact.item)
@@ -188,8 +194,10 @@ async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.R
     staleness = backlog.stale.check_plan(caller, plan, wanted.repos)
     candidates = backlog.sorted(caller, plan, wanted).ready
     await backlog.screening.learn(caller, (rank.item for rank in candidates))
-    (found, barriers), claims = backlog.screened(caller, plan, wanted), CLAIMS.of(caller.state)
-    free, counts = [*found.ready], found.counts()
+    (found, barriers) = backlog.screened(caller, plan, wanted)
+    claims = CLAIMS.of(caller.state)
+    free = [*found.ready]
+    counts = found.counts()
     if own := {*offers_to(caller)}:
         free.sort(key=lambda one: one.item not in own)
     work = backlog.work(caller)
@@ -241,7 +249,8 @@ async def offered(caller: Caller, item: IssueId) -> ItemRow:
 
 def offers_to(caller: Caller) -> list[IssueId]:
     """Those that it can take now."""
-    state, work = caller.state, caller.work()
+    state = caller.state
+    work = caller.work()
     barriers = Barriers(caller.holder, state)
     return sorted(
         item

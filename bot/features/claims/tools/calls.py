@@ -28,7 +28,9 @@ LINKING_SECONDS = 2.0
 
 class ClaimCalls:
     def __init__(self, calls: Calls) -> None:
-        self.replica, self.ports, self.text = calls.replica, calls.ports, calls.text
+        self.replica = calls.replica
+        self.ports = calls.ports
+        self.text = calls.text
         self._calls = calls
         self._noting = set[str]()
 
@@ -66,11 +68,13 @@ class ClaimCalls:
         The filings of an agent at an item are numbered, so that all members give the next one the same cause.
         A number that was used before a restore is left out, or the two issues would be taken for twins.
         """
-        history, nth = self.ports.history, 0
+        history = self.ports.history
+        nth = 0
         used = {discovery.marker for discovery in DISCOVERED.of(self.replica.state).values()}
         while True:
             name = sha256(codec.dump((call.by.agent, call.item, nth))).hexdigest()
-            cause, nth = f"call:{name[:32]}", nth + 1
+            cause = f"call:{name[:32]}"
+            nth = nth + 1
             if new := not history.by_key(cause):
                 if reply_marker(action_id(cause, 0)) in used:
                     continue
@@ -98,7 +102,8 @@ class ClaimCalls:
                 return None
 
     def _is_decided(self, cause: str) -> bool:
-        state, life = self.replica.state, self.ports.history.by_key(cause)
+        state = self.replica.state
+        life = self.ports.history.by_key(cause)
         return bool(life) and life[0].entry.index <= state.applied and cause not in state.waiting
 
     async def linked(self, new: IssueId) -> None:

@@ -56,7 +56,8 @@ class _Collector:
     left_out: dict[str, int | str] = field(default_factory=dict)
 
     async def item(self, item: IssueId, *, text: bool = False) -> JsonObject:
-        caller, known = self.caller, self.caller.state.items.get(item)
+        caller = self.caller
+        known = self.caller.state.items.get(item)
         if known is None:
             return {"item": str(caller.name(item))}
         title, body = await caller.passages(item)
@@ -105,7 +106,8 @@ class _Collector:
         ]
 
     async def notes(self, item: IssueId) -> list[JsonObject]:
-        caller, entries = self.caller, list[JsonObject]()
+        caller = self.caller
+        entries = list[JsonObject]()
         for note in reversed(NOTES.of(caller.state).get(item, ())):
             if (words := caller.words(note.text)) is not None:
                 passage = await caller.passage(words, note.by, item.repo)
@@ -122,7 +124,8 @@ class _Collector:
 async def context(
     sessions: SessionsNear, caller: Caller, asked: tools.Context
 ) -> tools.ContextReport:
-    item, state = caller.item(asked.item), caller.state
+    item = caller.item(asked.item)
+    state = caller.state
     untrusted = asked.untrusted and caller.grant.only is None  # no person watches a runner's agent
     collect = _Collector(caller, untrusted)
     ends = (
@@ -135,7 +138,8 @@ async def context(
     needed = (one.item for one in (*work.blockers(item), *work.dependencies(item)))
     pulls = (end for _, end in near if state.items[end].kind is ItemKind.PULL_REQUEST)
     above = [*islice(reached(item, lambda one: (*work.served(one), *work.dependents(one))), 1_000)]
-    plans, parents = [*filter(work.masters.__contains__, above)], sorted(work.parents(item))
+    plans = [*filter(work.masters.__contains__, above)]
+    parents = sorted(work.parents(item))
     nearest_plans = [*dict.fromkeys(parents + plans)][:PLANS]
     result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
     if joined := find_joined_pull(item, state):

@@ -14,7 +14,8 @@ def hidden_name(caller: Caller, words: str, where: RepoId) -> RepoName | None:
     for repo in sorted(caller.sees):
         if repo in state.repositories and not may_know(state, repo, where):
             name = state.repositories[repo].snapshot.name
-            full, short = re.escape(str(name)), re.escape(name.name)
+            full = re.escape(str(name))
+            short = re.escape(name.name)
             if re.search(rf"(?<![\w-])(?:{full}(?![\w-])|{short}#[0-9])", words, re.IGNORECASE):
                 return name
     return None

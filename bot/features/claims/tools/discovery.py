@@ -35,7 +35,8 @@ async def placement_of(caller: Caller, item: IssueId, asked: tools.Discovered) -
     """``None`` without a relation and a repository. Raises UserMistake."""
     if asked.relation is None and not asked.repository:
         return None
-    kinship, repo = Kinship(asked.relation or Kinship.RELATED), item.repo
+    kinship = Kinship(asked.relation or Kinship.RELATED)
+    repo = item.repo
     if asked.repository:
         repo = await caller.access.repository(caller.grant, asked.repository)
     _check_relation(caller, item, kinship)
@@ -54,7 +55,8 @@ def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
 
 
 def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> None:
-    state, name = caller.state, caller.name(item)
+    state = caller.state
+    name = caller.name(item)
     home = state.repositories[repo]
     there = home.snapshot.name
     if repo not in caller.works:

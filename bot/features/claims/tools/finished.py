@@ -14,7 +14,8 @@ SHOWN = 1_000
 
 async def how_finished(caller: Caller, item: IssueId) -> JsonObject:
     """Nothing for an item that is open."""
-    state, told = caller.state, JsonObject()
+    state = caller.state
+    told = JsonObject()
     if ending(item, state) is None:
         return told
     pull = deciding_pull(item, state)

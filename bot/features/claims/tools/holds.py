@@ -40,15 +40,18 @@ Refuse = Callable[[Caller, WorkCalled, WorkRefused, bool], Awaitable[Outcome]]
 
 class HoldTools:
     def __init__(self, calls: Calls, refuse: Refuse) -> None:
-        self._calls, self._refuse = calls, refuse
+        self._calls = calls
+        self._refuse = refuse
 
     async def block(self, caller: Caller, asked: tools.Block) -> Outcome:
-        item, blocker = caller.workable(asked.item), caller.item(asked.blocker)
+        item = caller.workable(asked.item)
+        blocker = caller.item(asked.blocker)
         provenance = await caller.provenance(item.repo)
         _check_blocker(caller, item, blocker)
         check_statement(caller, Link(item, Relation.DEPENDS_ON, blocker), provenance)
         note = self._calls.text(checked("note", asked.note), item) if asked.note else None
-        token, sees = token_of(caller, item, asked.token), tuple(sorted(caller.sees))
+        token = token_of(caller, item, asked.token)
+        sees = tuple(sorted(caller.sees))
         call = BlockCalled(
             item, caller.holder, token, blocker, provenance, sees, note.id if note else None
         )
@@ -58,7 +61,8 @@ class HoldTools:
         return success(message, caller.status(item))
 
     async def ask(self, caller: Caller, asked: tools.Ask) -> Outcome:
-        item, words = caller.workable(asked.item), checked("question", asked.question)
+        item = caller.workable(asked.item)
+        words = checked("question", asked.question)
         return await self.post(caller, item, asked.token, words, not_planned=False)
 
     async def post(
@@ -69,7 +73,8 @@ class HoldTools:
         _check_question(caller, item, words)
         named = {login.casefold(): login for login in _MENTION.findall(words)}
         notified = await _with_rights(caller, [*named.values()][:MOST_NOTIFIED], item)
-        text, own = self._calls.text(words, item), token_of(caller, item, token)
+        text = self._calls.text(words, item)
+        own = token_of(caller, item, token)
         call = AskCalled(item, caller.holder, own, text.id, notified, not_planned)
         if refusal := await self._decide(caller, call, text):
             return refusal
@@ -116,7 +121,9 @@ def _refusal(caller: Caller, call: BlockCalled | AskCalled) -> Message | None:
 
 def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
     """Raises UserMistake if the link would not block ``item`` for all of its readers."""
-    work, name, other = caller.work(), caller.name(item), caller.name(blocker)
+    work = caller.work()
+    name = caller.name(item)
+    other = caller.name(blocker)
     if blocker == item:
         raise UserMistake(f"{name} cannot wait for itself: name the issue that must come first")
     if not may_know(caller.state, blocker.repo, item.repo):

@@ -29,11 +29,15 @@ RECHECK = 15.0
 
 class NextIssue:
     def __init__(self, backlog: Backlog, take: Take, renew: Renew, tokens: Grants) -> None:
-        self._backlog, self._take, self._renew, self._tokens = backlog, take, renew, tokens
+        self._backlog = backlog
+        self._take = take
+        self._renew = renew
+        self._tokens = tokens
 
     async def next(self, caller: Caller, asked: tools.Next) -> tools.NextOutcome:
         token = self._tokens.named(caller.grant.name)
-        (plan, wanted), lasting = await scope(caller, asked), duration_of(asked.lasting)
+        (plan, wanted) = await scope(caller, asked)
+        lasting = duration_of(asked.lasting)
         if claimed := await self._claim_best(caller, (plan, wanted), lasting, set()):
             return claimed
         staleness = self._backlog.stale.check_plan(caller, plan, wanted.repos)
@@ -45,20 +49,26 @@ class NextIssue:
         self, caller: Caller, asked: tools.Next, token: Grant | None
     ) -> tools.NextOutcome:
         """Each look has the caller's present rights. What was refused is tried again only after a change."""
-        waiting, clock = self._backlog.waiting, asyncio.get_running_loop().time
-        end, recheck = clock() + (asked.wait or SHORT_WAIT), clock() + RECHECK
-        within, lasting = await scope(caller, asked), duration_of(asked.lasting)
-        tried, changes = set[IssueId](), waiting.changes
+        waiting = self._backlog.waiting
+        clock = asyncio.get_running_loop().time
+        end = clock() + (asked.wait or SHORT_WAIT)
+        recheck = clock() + RECHECK
+        within = await scope(caller, asked)
+        lasting = duration_of(asked.lasting)
+        tried = set[IssueId]()
+        changes = waiting.changes
         with waiting.joined(caller.holder.agent) as turn:
             while not waiting.closed:
-                rung, before = turn.rung, (caller.sees, caller.works)
+                rung = turn.rung
+                before = (caller.sees, caller.works)
                 caller = await caller_of(caller.grant, caller.access, caller.ports)
                 if (caller.sees, caller.works) != before:
                     within = await scope(caller, asked)
                 if self._tokens.named(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
                 if waiting.changes != changes or clock() >= recheck:
-                    tried, changes = set(), waiting.changes
+                    tried = set()
+                    changes = waiting.changes
                 if claimed := await self._claim_best(caller, within, lasting, tried):
                     return claimed
                 if clock() >= end or not asked.wait:
@@ -102,7 +112,8 @@ class NextIssue:
         barrier = self._backlog.screening.known(caller)
         repairs = self._backlog.repairs(caller, plan, wanted)
         barriers = {item: its for item in repairs if (its := barrier(item) or room)} | barriers
-        held, blocked = counts["taken"] + counts["ready"], counts["blocked"]
+        held = counts["taken"] + counts["ready"]
+        blocked = counts["blocked"]
         on_hold = f", {counts['on_hold']} on hold for a person" if "on_hold" in counts else ""
         tally = f"{held} taken or given back, {blocked} blocked{on_hold}"
         message = f"Nothing is ready for {caller.holder}: {tally}."

@@ -13,7 +13,8 @@ from bot.features.claims.tools import arguments as tools
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Index, IssueId
 
-MOST_PATHS, LONGEST_PATH = 100, 300
+MOST_PATHS = 100
+LONGEST_PATH = 300
 SHOWN = 10
 """Overlaps of one claim, and paths of one overlap."""
 
@@ -28,10 +29,12 @@ async def claim_with_paths(
     paths = sorted({_parts(path) for path in asked.paths})
     if len(paths) > MOST_PATHS:
         raise UserMistake(f"nothing was done: give at most {MOST_PATHS} paths, or their folders")
-    item, outcome = caller.workable(asked.item), await claim(caller, asked)
+    item = caller.workable(asked.item)
+    outcome = await claim(caller, asked)
     if not outcome["ok"]:
         return outcome
-    token, digests = Index(outcome.get("token") or asked.token or 0), tuple(map(digest, paths))
+    token = Index(outcome.get("token") or asked.token or 0)
+    digests = tuple(map(digest, paths))
     before = PATHS.of(caller.state).get(item)
     if paths and (before is None or before.digests != digests):
         text = calls.text("\n".join("/".join(parts) or "." for parts in paths), item)
@@ -49,7 +52,8 @@ def overlaps(caller: Caller, item: IssueId) -> list[Overlap]:
 
 def _overlaps(caller: Caller, item: IssueId) -> Iterator[Overlap]:
     state = caller.state
-    own, claims = PATHS.of(state).get(item), CLAIMS.of(state)
+    own = PATHS.of(state).get(item)
+    claims = CLAIMS.of(state)
     if own is None or item not in claims or not claims[item].holder.is_same(caller.holder):
         return
     for other, theirs in neighbours(item, state):

@@ -73,7 +73,8 @@ class RecentFeedback:
         self._answers: dict[IssueId, tuple[Instant, object, _Feedback]] = {}
 
     async def of(self, caller: Caller, pull: IssueId) -> _Feedback:
-        state, now = caller.state, caller.ports.now()
+        state = caller.state
+        now = caller.ports.now()
         version = (
             *(state.items[pull].updated_at, state.heads.get(pull)),
             *(RUNS.of(state).get(pull), repair_of(pull, state).verdicts),
@@ -91,7 +92,8 @@ async def report(
     caller: Caller, items: Sequence[IssueId], recent: RecentFeedback | None = None
 ) -> Report:
     """About the open pull requests among ``items`` that the caller sees; first those that need repair."""
-    state, result = caller.state, Report()
+    state = caller.state
+    result = Report()
     pulls = [
         item
         for item in dict.fromkeys(items)
@@ -134,7 +136,8 @@ async def _read(caller: Caller, pull: IssueId) -> _Feedback:
 
 
 async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedback) -> None:
-    head, name = feedback.pull.head if feedback.pull else None, str(caller.name(pull))
+    head = feedback.pull.head if feedback.pull else None
+    name = str(caller.name(pull))
     branch = _find_own_branch(pull, feedback)
     commit = head.sha if head else caller.state.heads.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
@@ -217,7 +220,8 @@ async def _row(
     caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool
 ) -> ReviewRow | None:
     """``None`` for what the caller may not read."""
-    author, verdict = actor(text.user, GHOST), text.verdict if isinstance(text, Review) else None
+    author = actor(text.user, GHOST)
+    verdict = text.verdict if isinstance(text, Review) else None
     passage = await caller.comment(pull, text.body or "", author, _time(text))
     if not passage.readable:
         return None

@@ -25,7 +25,8 @@ class AgentRegistry:
 
     async def add(self, _: Caller, row: AgentRow) -> Added:
         """An agent that exists without a token gets one."""
-        name, agent = row.name, agent_named(row.name, self.access.state())
+        name = row.name
+        agent = agent_named(row.name, self.access.state())
         if agent is not None and row != AgentRow(name):
             raise UserMistake(
                 f"the agent {name} exists: leave out the options for a token, or revoke it"

@@ -47,7 +47,9 @@ def interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
 
 def repairs_for(caller: Caller, work: Work) -> list[IssueId]:
     """The issues: the caller's own first, then those whose pull request has waited longest."""
-    state, now, ranked = caller.state, caller.ports.now(), []
+    state = caller.state
+    now = caller.ports.now()
+    ranked = []
     for pull in REPAIRS.of(state):
         if pull.repo not in caller.works or not (reasons := causes(pull, state)):
             continue
@@ -98,7 +100,8 @@ async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
 
     An agent without an account pushes as some person with rights, so only time and issues tell whose work it is.
     """
-    snapshot, claim = caller.state.items[pull], CLAIMS.of(caller.state).get(item)
+    snapshot = caller.state.items[pull]
+    claim = CLAIMS.of(caller.state).get(item)
     if caller.holder.login:
         return caller.holder.has_account(snapshot.author.login)
     if (
@@ -112,7 +115,8 @@ async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
 
 def _is_other_work(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     """Whether ``pull`` closes only issues that the agent does not hold, or one that its author has."""
-    state, claims = caller.state, CLAIMS.of(caller.state)
+    state = caller.state
+    claims = CLAIMS.of(caller.state)
     author = state.items[pull].author.login
     for issue in closed_by(pull, state):
         claimed = issue in claims and claims[issue].holder.has_account(author)

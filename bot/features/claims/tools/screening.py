@@ -55,7 +55,8 @@ class Screening:
 
     def is_unvouched(self, caller: Caller, item: IssueId, *, trust_agents: bool) -> bool:
         """Whether its text is not approved, and known to be by somebody without rights. It does not ask GitHub."""
-        state, rights = caller.state, self._remembered(caller, item.repo)
+        state = caller.state
+        rights = self._remembered(caller, item.repo)
         if item not in state.items or approval_of(item, state):
             return False
         if self.is_hidden(caller, item.repo):
@@ -81,7 +82,8 @@ class Screening:
 
     async def learn(self, caller: Caller, items: Iterable[IssueId]) -> None:
         """Ask for the rights of the authors, where they decide whether the caller may take ``items``."""
-        state, barrier = caller.state, self.known(caller)
+        state = caller.state
+        barrier = self.known(caller)
         if not Barriers(caller.holder, state).rules.skip_unreadable:
             return
         undecided = (item for item in items if not barrier(item) and not approval_of(item, state))
@@ -121,7 +123,8 @@ def lack_of_room(caller: Caller) -> Barrier | None:
     capacity = Barriers(caller.holder, caller.state).capacity
     if capacity is None:
         return None
-    agent, state = caller.holder.agent, caller.state
+    agent = caller.holder.agent
+    state = caller.state
     instance = None if agent in given_profiles(state) else caller.holder.instance
     claims = claims_of(agent, state, instance).items()
     if sum(bool(claim.until) and item.repo in caller.works for item, claim in claims) < capacity:

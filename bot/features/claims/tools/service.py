@@ -52,7 +52,8 @@ from bot.work.texts import reasons_words
 
 MOST_CLAIMS = 20
 """That one agent works on at a time, with all its instances; those in review do not count."""
-FILING_LOOKS, FILING_PAUSE = 25, 0.1
+FILING_LOOKS = 25
+FILING_PAUSE = 0.1
 """How often, and with how many seconds between, `discovered` looks for the number of its issue."""
 SAME_NAME = (
     " That is your name, but the call lacks that claim's token. "
@@ -66,13 +67,12 @@ class ClaimTools:
         self._calls = ClaimCalls(calls)
         self.holds = HoldTools(calls, self._refused_holder)
         self.backlog = Backlog(calls.replica.freshness)
-        self.folded, self.released = self.backlog.folded, self.backlog.released
+        self.folded = self.backlog.folded
+        self.released = self.backlog.released
         self.ready = partial(ready, self.backlog)
         self._sessions = sessions
-        self.next, self.inbox = (
-            NextIssue(self.backlog, self._take, self.renew, tokens).next,
-            partial(inbox, feed, RecentFeedback()),
-        )
+        self.next = NextIssue(self.backlog, self._take, self.renew, tokens).next
+        self.inbox = partial(inbox, feed, RecentFeedback())
         self.claim_with_paths = partial(claim_with_paths, calls, self.claim)
         self.stop_waiting = self.backlog.waiting.close
 
@@ -107,7 +107,8 @@ class ClaimTools:
         return success(message, caller.status(item)) | {"ok": False, "reason": STALE}
 
     async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
-        item, lasting = caller.workable(asked.item), duration_of(asked.lasting)
+        item = caller.workable(asked.item)
+        lasting = duration_of(asked.lasting)
         token = None if asked.token is None else Index(asked.token)
         if caller.grant.only and (own := token_of(caller, item, None)):  # only its runner renews
             message = f"You still hold {caller.name(item)}."
@@ -174,7 +175,8 @@ class ClaimTools:
         return outcome
 
     async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
-        item, note = caller.workable(asked.item), asked.note and checked("note", asked.note)
+        item = caller.workable(asked.item)
+        note = asked.note and checked("note", asked.note)
         if barred := await unreadable(caller, item):
             return barred
         if asked.not_planned:
@@ -209,7 +211,8 @@ class ClaimTools:
         require_writer(caller.state)
         item = found_at(caller, asked)
         title = checked("title", " ".join(asked.title.split()))
-        placement, body = await placement_of(caller, item, asked), asked.body.strip()
+        placement = await placement_of(caller, item, asked)
+        body = asked.body.strip()
         call = replace(_call(caller, Verb.FILE, item, asked.token), placement=placement)
         if (earlier := find_recognised(call, title, body, caller.state)) is not None:
             message = f"Already filed as {caller.name(earlier)}.{outlook(caller, item, placement)}"
@@ -297,7 +300,8 @@ def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkC
 def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
     """The pull request that ``words`` name. One that is hidden from the readers of ``item`` cannot hold it."""
     try:
-        state, named = caller.state, caller.item(words) if words else None
+        state = caller.state
+        named = caller.item(words) if words else None
     except UserMistake as mistake:
         raise UserMistake(
             f"{mistake}. If you have just opened it, ecos may not know it yet: call again in a minute"

@@ -16,7 +16,8 @@ from bot.record.payload import Decided, Payload, Received
 from bot.system.files import open_file_limit
 from bot.system.notifier import Notifier
 
-MOST_WAITING, MOST_OF_AGENT = 1_000, 50
+MOST_WAITING = 1_000
+MOST_OF_AGENT = 50
 PAUSE = 0.05
 """The fewest seconds between two rounds. After a longer round, the pause is as long as the round."""
 _NO_NEWS = (ClaimRenewed, NoteAdded, OperatorAnswered)
@@ -26,7 +27,8 @@ class WaitingCalls:
     """``changes`` counts the entries of the log that may have made work available."""
 
     def __init__(self) -> None:
-        self.changes, self.closed = 0, False
+        self.changes = 0
+        self.closed = False
         self._turns: dict[Notifier, None] = {}
         self._agents = Counter[str]()
         self._due = Notifier()
@@ -79,7 +81,8 @@ class WaitingCalls:
         clock = asyncio.get_running_loop().time
         while True:
             await self._due.wait(seen)
-            seen, start = self._due.rung, clock()
+            seen = self._due.rung
+            start = clock()
             for turn in [*self._turns]:
                 turn.ring()
                 await asyncio.sleep(0)  # it looks now, and webhooks are answered in between

@@ -63,7 +63,9 @@ def edits_in(proposal: str, text: str) -> list[LineEdit] | None:
 
     A hunk without a ``+`` line changes nothing.
     """
-    old, found, line = lines_of(text), dict[int, LineEdit](), 0
+    old = lines_of(text)
+    found = dict[int, LineEdit]()
+    line = 0
     for row in _in_diff(proposal):
         if header := _HEADER.match(row):
             line = int(header[1])

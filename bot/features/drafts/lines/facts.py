@@ -35,7 +35,8 @@ class Box:
 
 def boxes_of(entries: Iterable[PlanEntry]) -> dict[int, tuple[Box, ...]]:
     """By the start of each entry."""
-    seen, found = Counter[IssueId](), {}
+    seen = Counter[IssueId]()
+    found = {}
     for entry in entries:
         seen.update(entry.items)
         found[entry.start] = tuple(Box(item, seen[item]) for item in entry.items)
@@ -185,7 +186,8 @@ def _read(branch: State, fact: LinesRead, index: Index, now: Instant) -> None:
 
 def _keep_splits(branch: State, edit: EditLines, index: Index) -> None:
     """`--tick` changes only lines that have work, so an open split of the plan stays valid."""
-    item, title = edit.item, branch.items[edit.item].title
+    item = edit.item
+    title = branch.items[edit.item].title
     old, new = (Cited(item, text_stamp(title, body)) for body in (edit.over, edit.text))
     for name in [*open_at(item, branch, Purpose.SPLIT)]:
         draft = OPEN.of(branch)[name]

@@ -28,7 +28,8 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:
-    details, texts = [], []
+    details = []
+    texts = []
     for name in approved_in(asked):
         draft = OPEN.of(asked.state).get(name)
         if draft is None or draft.purpose is not Purpose.LINES or draft.body is None:

@@ -38,8 +38,11 @@ class Plan:
     """The description of ``item``. ``text`` is empty if it is erased, or if its entries are those of another text."""
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
-        self.item, self._audience, state = item, audience, audience.state
-        body, known = state.items[item].body, ENTRIES.of(state).get(item)
+        self.item = item
+        self._audience = audience
+        state = audience.state
+        body = state.items[item].body
+        known = ENTRIES.of(state).get(item)
         text = audience.words(body) if body else None
         current = known is None or audience.words(known.text) == text
         self.text = text if text and current else ""
@@ -48,7 +51,8 @@ class Plan:
         self.entries = self._entries(self.text)
 
     def _entries(self, text: str) -> tuple[Entry, ...]:
-        state, where = self._audience.state, self._audience.where
+        state = self._audience.state
+        where = self._audience.where
         if state.app is None:
             return ()
         return outline(read(text), name_lookup.grammar_of(state, state.app, where), WORDS_LIMIT)
@@ -59,7 +63,8 @@ class Plan:
 
     def named_done(self, entry: Entry) -> bool:
         """Whether the entry stands for items, all of them are known here, and they are done."""
-        state, where = self._audience.state, self._audience.where
+        state = self._audience.state
+        where = self._audience.where
         named = self._named.get(entry.start, ())
         resolved = all(name_lookup.look_up(one, where, state) for one in entry.stands)
         work = self._work.get(entry.start, ())  # also what a split filed for it
@@ -67,7 +72,8 @@ class Plan:
 
     def solved_by(self, entry: Entry) -> list[IssueId]:
         """The items after "solved by" and the like, if all are known here. They are cited, so a person decides."""
-        state, where = self._audience.state, self._audience.where
+        state = self._audience.state
+        where = self._audience.where
         starts = (
             one.start
             for one in entry.mentions
@@ -90,7 +96,8 @@ class Plan:
 
     def edits(self, pairs: dict[int, list[IssueId]]) -> Iterator[tuple[LineEdit, list[IssueId]]]:
         """Each edit with its work. ``pairs``: what was matched with the entry of each index."""
-        work, state = self._audience.work, self._audience.state
+        work = self._audience.work
+        state = self._audience.state
         taken = {one for items in self._work.values() for one in items}
         groups = {one.under for one in self.entries if one.kind is EntryKind.TASK}
         for place, entry in enumerate(self.entries):
@@ -129,9 +136,11 @@ class Plan:
 
 def ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[Box, ...]] | None:
     """The description with the ticks that ``--tick`` makes now, and their boxes; ``None`` if there are none."""
-    state, work = audience.state, audience.work
+    state = audience.state
+    work = audience.work
     entries = known.entries if (known := ENTRIES.of(state).get(item)) else ()
-    boxes, once = boxes_of(entries), {*lines_at(item, state).ticked}
+    boxes = boxes_of(entries)
+    once = {*lines_at(item, state).ticked}
     # A new line moves the boxes below it, so none is ticked for an item that has lost a tick.
     now = Counter(one for entry in entries if entry.ticked for one in entry.items)
     unticked = Counter(box.item for box in once) - now
@@ -156,9 +165,12 @@ def proposal(
     brief: Brief, pairs: Iterable[Pair], signature: str, audience: Audience
 ) -> tuple[str, tuple[IssueId, ...]] | None:
     """The text and the items that it cites; ``None`` if no line needs an edit. ``signature``: what found ``pairs``."""
-    plan, say = Plan(brief.target, audience), TEXTS[audience.language]
+    plan = Plan(brief.target, audience)
+    say = TEXTS[audience.language]
     found = dict(plan.edits(_matched(brief, pairs, plan.entries)))
-    edits, old, room = plan.sound([*found]), diff.lines_of(plan.text), LIMIT
+    edits = plan.sound([*found])
+    old = diff.lines_of(plan.text)
+    room = LIMIT
     hunks = {}
     for edit in edits:
         remark = "; ".join(_described(one, audience) for one in found[edit])

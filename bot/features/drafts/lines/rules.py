@@ -45,7 +45,8 @@ def switch(item: IssueId, by: Provenance | None, state: State) -> Answer:
 
 
 def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
-    name, state = approved.draft, situation.known
+    name = approved.draft
+    state = situation.known
     item = OPEN.of(state)[name].item
     made = next(
         (one for one in situation.observed.details.every(DiffApplied) if one.draft == name), None
@@ -67,7 +68,8 @@ def latest(item: IssueId, state: State) -> DraftId | None:
 
 def _edit(item: IssueId, over: TextId, text: TextId, state: State) -> EditLines:
     """The text stays its last writer's, so that ecos's edit confirms no link and voids none."""
-    known, statement = state.items[item], state.statements.get(Origin(item))
+    known = state.items[item]
+    statement = state.statements.get(Origin(item))
     writer = known.author
     if statement is not None and (by := statement.provenance).by != writer.id:
         writer = Actor(by.by, by.login, by.login.endswith("[bot]"))
@@ -84,7 +86,8 @@ def _decided(edit: EditLines, state: State, draft: DraftId | None = None) -> tup
 def rule(inbound: Inbound, situation: Situation) -> Decision:
     if not (situation.heard or isinstance(inbound, TicksDue | ThreadLeft | ItemWritten)):
         return NOTHING
-    item, state = lane_of(inbound), situation.known
+    item = lane_of(inbound)
+    state = situation.known
     if item is None or (lines := LINES.of(state).get(item)) is None:
         return NOTHING
     if isinstance(inbound, TicksDue):
@@ -106,7 +109,8 @@ def _newly_ticked(item: IssueId, state: State) -> Iterator[Fact]:
 
 
 def _due(due: TicksDue, by: Provenance, situation: Situation) -> Decision:
-    item, state = due.item, situation.known
+    item = due.item
+    state = situation.known
     if by.by != OPERATOR and not situation.right(by.by, item.repo).covers(Permission.MAINTAIN):
         ended = TickingChanged(item, on=False, lost=by.login)
         return Decision((TickingSet(item),), (Reply(item, (ended,)),))

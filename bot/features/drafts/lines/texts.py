@@ -22,7 +22,8 @@ TEXTS = Texts(__file__)
 
 
 def _ticking(message: TickingChanged, audience: Audience) -> str:
-    say, name = TEXTS[audience.language], audience.name(message.item)
+    say = TEXTS[audience.language]
+    name = audience.name(message.item)
     return say.ticking(name=name) if message.on else say.stopped(name=name, lost=message.lost)
 
 

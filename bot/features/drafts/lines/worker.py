@@ -36,7 +36,9 @@ class LineWorker(FeatureWorker):
         return self._due is not None
 
     async def run(self) -> None:
-        context, self._due, self._looked = self._context, None, None
+        context = self._context
+        self._due = None
+        self._looked = None
         changed = context.watch(lambda state: state if LINES.of(state) else None)
         while True:
             rows = sorted(LINES.of(context.state).items())
@@ -59,7 +61,8 @@ class LineWorker(FeatureWorker):
     async def _relay(self, edit: EditLines) -> None:
         """The text gets the time of the one that it replaced, so that each later edit by a person wins."""
         state = self._context.state
-        known, home = state.items.get(edit.item), state.repositories.get(edit.item.repo)
+        known = state.items.get(edit.item)
+        home = state.repositories.get(edit.item.repo)
         if known is None or home is None or home.installation is None:
             return
         at = known.updated_at if known.body == edit.over else edit.since
@@ -75,8 +78,10 @@ class LineWorker(FeatureWorker):
 
     async def _tick(self, item: IssueId) -> None:
         """An edit that was not written is tried again when the issue changes, or on another day."""
-        context, state = self._context, self._context.state
-        lines, known = LINES.of(state).get(item), state.items.get(item)
+        context = self._context
+        state = self._context.state
+        lines = LINES.of(state).get(item)
+        known = state.items.get(item)
         if lines is None or known is None or known.body is None or lines.unread:
             return
         home = state.repositories[item.repo]

@@ -27,7 +27,8 @@ def merge(written: Sequence[WrittenLine], in_issue: str, in_file: str) -> str:
 
     If both reworded a line, both wordings stay.
     """
-    issue_lines, file_lines = in_issue.split("\n"), in_file.split("\n")
+    issue_lines = in_issue.split("\n")
+    file_lines = in_file.split("\n")
     issue_places = _pair_unchanged(written, issue_lines)
     file_places = _pair_unchanged(written, file_lines)
     survivors = {old: issue_lines[place] for old, place in issue_places.items()}

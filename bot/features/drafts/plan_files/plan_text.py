@@ -17,7 +17,8 @@ from bot.text.plain import plain
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.secrets import Secrets
 
-TITLE_LIMIT, LONGEST_TITLE = 200, 256
+TITLE_LIMIT = 200
+LONGEST_TITLE = 256
 """Code points of a title in the file, and the most that GitHub takes."""
 _MARKS = re.compile(
     r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE

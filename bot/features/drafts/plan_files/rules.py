@@ -59,7 +59,8 @@ def decide_issue(inbound: Inbound, situation: Situation) -> Decision:
     """The answer has a message only if it is refused."""
     if not isinstance(inbound, PlanFileRead):
         return NOTHING
-    accepted, state = OperatorAnswered(()), situation.known
+    accepted = OperatorAnswered(())
+    state = situation.known
     if inbound.over is None:
         return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body),))
     if inbound.item not in state.items:

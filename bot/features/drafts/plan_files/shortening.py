@@ -64,7 +64,8 @@ def cut_to_fit(text: str) -> str:
 
 
 def _list_blocks(text: str) -> Iterator[_Block]:
-    lines, end = text.split("\n"), 0
+    lines = text.split("\n")
+    end = 0
     for token in MarkdownIt("commonmark").enable("table").disable("inline").parse(text):
         if token.level == 0 and token.map is not None:
             written = "\n".join(lines[slice(*token.map)]).rstrip()

@@ -27,7 +27,9 @@ async def bibliography(
     text: str, domain: str, library: Library, language: Language
 ) -> Bibliography:
     """Check the references in ``text``, and suggest papers if there is a ``domain``."""
-    survey, written, say = Survey(library.ask), references(text), TEXTS[language]
+    survey = Survey(library.ask)
+    written = references(text)
+    say = TEXTS[language]
     checked = await survey.check_all(written[:REFERENCE_LIMIT])
     rest = [Checked(one, Verdict.NOT_CHECKED) for one in written[REFERENCE_LIMIT:]]
     new = await survey.suggest(domain, checked + rest) if domain else []

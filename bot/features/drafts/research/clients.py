@@ -101,7 +101,8 @@ def _arxiv(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
     elif not query.id:
         return
     ids = query.id.split(",") if query.id else []
-    start, size = query.page * PAGE, max(PAGE, len(ids))
+    start = query.page * PAGE
+    size = max(PAGE, len(ids))
     client = arxiv.Client(size, num_retries=0)
     client.query_url_format = settings.arxiv + "?{}"
     search = arxiv.Search(terms, ids, start + size)

@@ -8,7 +8,8 @@ from bot.features.drafts.research.references import Reference
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.library import Paper, keywords, words
 
-WITH_AUTHOR, ALONE = 0.55, 0.8
+WITH_AUTHOR = 0.55
+ALONE = 0.8
 """The share of words that two titles need in common: if they share an author, and if not."""
 
 
@@ -65,7 +66,8 @@ def _score(reference: Reference, paper: Paper) -> float:
     if reference.authors and not paper.authors:  # such as a chapter with a common title
         return 0
     shared = any(_wrote(name, paper) for name in reference.authors)
-    ours, theirs = _stems(reference.title), (_stems(paper.title), _stems(_main(paper)))
+    ours = _stems(reference.title)
+    theirs = (_stems(paper.title), _stems(_main(paper)))
     likeness = max(2 * len(ours & one) / (len(ours) + len(one) or 1) for one in theirs)
     if likeness < (WITH_AUTHOR if shared else ALONE) and not is_title(reference.title, paper):
         return 0

@@ -88,7 +88,8 @@ def _placed(text: str) -> Iterator[tuple[str, bool]]:
     listed = {0: False}  # by the level of each open heading
     for entry in _entries(text):
         if heading := _HEADING.fullmatch(entry.strip()):
-            level, name = len(heading[1] or "") or 7, " ".join(words(entry))
+            level = len(heading[1] or "") or 7
+            name = " ".join(words(entry))
             listed = {above: one for above, one in listed.items() if above < level}
             papers = listed[max(listed)] or bool(_PAPERS.search(name))
             listed[level] = papers and not _TOOLS.search(name)
@@ -101,14 +102,16 @@ def _entries(text: str) -> Iterator[str]:
     """The lines, with their indent. An indented one continues the one above, unless it has a bullet."""
     indent = entry = ""
     for row in _HIDDEN.sub(lambda one: one["code"] or " ", with_plain_ends(text)).splitlines():
-        line, in_list = visible(" ".join(row.split())), _BULLET.match(entry[:20])
+        line = visible(" ".join(row.split()))
+        in_list = _BULLET.match(entry[:20])
         if line and row[0].isspace() and in_list and not _BULLET.match(line):
             entry += f" {line}"
         elif _UNDERLINE.fullmatch(line) and _may_be_heading(entry):
             entry = f"{'#' if line[0] == '=' else '##'} {entry}"
         else:
             yield indent + entry
-            indent, entry = row[: len(row) - len(row.lstrip())], line
+            indent = row[: len(row) - len(row.lstrip())]
+            entry = line
     yield indent + entry
 
 
@@ -145,7 +148,8 @@ def _read(entry: str, *, listed: bool) -> list[Reference]:
             return []
         scholarly = authors and _SCHOLARLY.search(line)
         if title and not (len(title.split()) > 3 and (quoted or scholarly or _capitalised(title))):
-            title, authors = "", authors if scholarly else ()  # a label or a remark
+            title = ""
+            authors = authors if scholarly else ()  # a label or a remark
     # a preprint is often older than the paper, so the year belongs to the DOI
     return [
         Reference(title, authors, None if dois and one not in dois else year, one)

@@ -10,7 +10,8 @@ from bot.config.research import ResearchSettings
 from bot.orchestrator.runtime.library import INTERVALS, Paper, Query, Service, ServiceUnavailable
 from bot.system.tasks import wait_for
 
-CACHED, DAY = 500, 86_400
+CACHED = 500
+DAY = 86_400
 """How many answers are kept, and for how many seconds."""
 TRIES = 3
 TIMEOUT = 30
@@ -24,7 +25,9 @@ class Services:
         now: Callable[[], float] = time.monotonic,
         sleep: Callable[[float], Awaitable[None]] = asyncio.sleep,
     ) -> None:
-        self._settings, self._now, self._sleep = settings, now, sleep
+        self._settings = settings
+        self._now = now
+        self._sleep = sleep
         self._cache: dict[Query, tuple[float, tuple[Paper, ...]]] = {}
         self._turns = {service: asyncio.Lock() for service in Service}
         self._next = dict.fromkeys(Service, 0.0)
@@ -42,16 +45,19 @@ class Services:
             return self._cache[query][1]
 
     async def _tried(self, query: Query) -> tuple[Paper, ...]:
-        service, why = query.service, ""
+        service = query.service
+        why = ""
         for attempt in range(TRIES):
-            wait, pause = self._next[service] - self._now(), INTERVALS[service]
+            wait = self._next[service] - self._now()
+            pause = INTERVALS[service]
             if wait > TIMEOUT:
                 raise ServiceUnavailable(f"it asks to wait {wait:.0f} s")
             await self._sleep(max(0, wait))
             try:
                 return await self._fetched(query)
             except ServiceUnavailable as away:
-                why, pause = str(away), max(min(away.wait, DAY), pause * 2**attempt)
+                why = str(away)
+                pause = max(min(away.wait, DAY), pause * 2**attempt)
             finally:
                 self._next[service] = self._now() + pause
         raise ServiceUnavailable(why)

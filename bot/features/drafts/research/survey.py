@@ -24,7 +24,9 @@ from bot.orchestrator.runtime.library import (
     keywords,
 )
 
-REFERENCE_LIMIT, SUGGESTED, PAGES = 30, 5, 2
+REFERENCE_LIMIT = 30
+SUGGESTED = 5
+PAGES = 2
 
 
 class Survey:
@@ -68,7 +70,8 @@ class Survey:
     async def suggest(self, domain: str, cited: Sequence[Checked]) -> list[Paper]:
         """The newest among the most relevant papers. The newest of all would change each day."""
         known = [one.paper or one.reference for one in cited]
-        ids, titles = {one.id for one in known}, {spelling(one.title) for one in known}
+        ids = {one.id for one in known}
+        titles = {spelling(one.title) for one in known}
         unsure = [one.reference.title for one in cited[:REFERENCE_LIMIT] if not one.paper]
         terms = [spelling(word).removesuffix("s") for word in keywords(domain)]
         new: dict[str, Paper] = {}

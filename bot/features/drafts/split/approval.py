@@ -71,8 +71,10 @@ def latest(item: IssueId, state: State) -> DraftId | None:
 
 
 def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
-    name, by = approved.draft, approved.provenance
-    draft, reads = OPEN.of(situation.known)[name], situation.observed.details.every(SplitRead)
+    name = approved.draft
+    by = approved.provenance
+    draft = OPEN.of(situation.known)[name]
+    reads = situation.observed.details.every(SplitRead)
     meant = (one for one in reads if (one.draft, one.body, one.by) == (name, approved.body, by.by))
     if (found := next(meant, None)) is None:
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=name)
@@ -106,7 +108,8 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         draft = OPEN.of(asked.state).get(name)
         if draft is None or draft.purpose is not Purpose.SPLIT or draft.body is None:
             continue
-        plan, entries = asked.state.items[draft.item], ENTRIES.of(asked.state).get(draft.item)
+        plan = asked.state.items[draft.item]
+        entries = ENTRIES.of(asked.state).get(draft.item)
         texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
         words = (await asking.look(TextRequest(tuple(texts), (), grammar()))).contents
         if draft.body in words:
@@ -114,7 +117,8 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
             where = asked.state.repositories[draft.item.repo].snapshot
             audience = Audience(asked.state, words.get, "", where)
             ticked = check_ticked(words[draft.body], parts, draft.item, audience)
-            parts, dependencies = ticked.parts, ticked.dependencies
+            parts = ticked.parts
+            dependencies = ticked.dependencies
             repos = {part.repo for part in parts} | {new.link.source.repo for new in dependencies}
             repos |= {item.repo for part in parts for item in part.holds_up}
             by, writable = await _writable(sorted(repos), asked, asking)
@@ -127,17 +131,16 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
 def _parts(
     version: TextId, plan: IssueId, state: State, words: Mapping[TextId, str]
 ) -> tuple[tuple[Part, ...], tuple[Mistake, ...]]:
-    read, known, where = (
-        comment.read(words[version]),
-        state.items[plan],
-        state.repositories[plan.repo].snapshot,
-    )
+    read = comment.read(words[version])
+    known = state.items[plan]
+    where = state.repositories[plan.repo].snapshot
     audience = Audience(state, words.get, "", where)
     title, body = (words.get(one, "") if one else "" for one in (known.title, known.body))
     about = plan, "", title, where.visibility, audience.language
     brief = Brief(Purpose.SPLIT, *about, (), (), text=body)
     verified = verify(Proposal(tuple(_proposed(read)), ()), brief, audience, by_model=False)
-    starts, written = _starts(plan, state, words), {one.key: one for one in read.issues}
+    starts = _starts(plan, state, words)
+    written = {one.key: one for one in read.issues}
 
     def wrong(key: str, what: str, value: str) -> Mistake:
         at = comment.place_of(value, key, words[version])
@@ -230,7 +233,8 @@ async def _writable(
     repos: list[RepoId], asked: Asked, asking: Asking
 ) -> tuple[UserId, tuple[RepoId, ...]]:
     """The approver, and those of ``repos`` in which they may write."""
-    inbound, source = asked.inbound, source_of(asked.inbound)
+    inbound = asked.inbound
+    source = source_of(asked.inbound)
     sender = source.sender if source else KEY_HOLDER
     by = inbound.by if isinstance(inbound, DraftJudged | CommandSubmitted) else sender
     if by == KEY_HOLDER:

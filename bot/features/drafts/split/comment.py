@@ -109,8 +109,11 @@ def how_to_edit(say: Macros, language: Language) -> str:
 
 
 def read(text: str) -> Read:
-    titles, blocks = dict[str, list[str]](), dict[str, list[list[str]]]()
-    unticked, unreadable, under = dict[str, str](), list[str](), ""
+    titles = dict[str, list[str]]()
+    blocks = dict[str, list[list[str]]]()
+    unticked = dict[str, str]()
+    unreadable = list[str]()
+    under = ""
     for piece in _pieces(text):
         if isinstance(piece, list):
             blocks.setdefault(under, []).append(piece)
@@ -159,7 +162,8 @@ def _pieces(text: str) -> Iterator[str | list[str]]:
         if (fence := _FENCE.match(line)) is None:
             yield line
             continue
-        closing, inside = re.compile(rf" {{0,3}}{fence[1]}+[ \t]*"), list[str]()
+        closing = re.compile(rf" {{0,3}}{fence[1]}+[ \t]*")
+        inside = list[str]()
         for one in lines:
             if closing.fullmatch(one):
                 break

@@ -36,7 +36,8 @@ class DependencyCheck:
     """Accepts dependencies one by one, so that together they form no cycle. ``accepted``: those that are new."""
 
     def __init__(self, plan: IssueId, audience: Audience) -> None:
-        self._audience, self._state = audience, audience.state
+        self._audience = audience
+        self._state = audience.state
         self._work = Work(audience.state, audience.may_name)
         self._work.masters |= {
             plan
@@ -54,7 +55,8 @@ class DependencyCheck:
 
     def find_link(self, waiting: str, blocker: str) -> Link | None:
         """Find the link between the items with these names. A hidden item is treated like a missing one."""
-        source, target = item_named(waiting, self._audience), item_named(blocker, self._audience)
+        source = item_named(waiting, self._audience)
+        target = item_named(blocker, self._audience)
         return Link(source, Relation.DEPENDS_ON, target) if source and target else None
 
     def accept(self, link: Link | None) -> Obstacle | None:

@@ -9,7 +9,8 @@ from bot.text.credential_files import mask_credentials
 from bot.text.plain import shortened
 from bot.vocabulary import IssueId
 
-COMMENT_LIMIT, DISCUSSION_LIMIT = 6_000, 40_000
+COMMENT_LIMIT = 6_000
+DISCUSSION_LIMIT = 40_000
 """Code points of one comment, and of all."""
 _SHORTEST_CUT = 200
 """Less of a comment says nothing."""

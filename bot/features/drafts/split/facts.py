@@ -152,7 +152,8 @@ def _approve(branch: State, fact: SplitApproved, index: Index, now: Instant) -> 
         fact.draft, fact.body, fact.provenance, now, fact.parts, dependencies=fact.dependencies
     )
     SPLITS.put(branch, fact.item, split, index)
-    entries, before = ENTRIES.of(branch).get(fact.item), SERVED.of(branch).get(fact.item)
+    entries = ENTRIES.of(branch).get(fact.item)
+    before = SERVED.of(branch).get(fact.item)
     new = [ServedLine(start, one.key) for one in fact.parts for start in one.lines]
     if entries is not None and new:
         earlier = before.lines if before and before.text == entries.text else ()
@@ -175,7 +176,8 @@ def _link(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
 
 def _recognise(branch: State, fact: PartRecognised, index: Index, now: Instant) -> None:
     PARTS.put(branch, fact.part, False, index)
-    entries, before = ENTRIES.of(branch).get(fact.item), SERVED.of(branch).get(fact.item)
+    entries = ENTRIES.of(branch).get(fact.item)
+    before = SERVED.of(branch).get(fact.item)
     if entries is not None and entries.text == fact.text and fact.lines:
         earlier = before.lines if before and before.text == entries.text else ()
         found = (ServedLine(start, item=fact.part) for start in fact.lines)

@@ -60,8 +60,11 @@ from bot.work.plan import is_pull
 
 MOST_QUESTIONS = 60
 """Of the tools, in one split."""
-RESULTS, REPOSITORIES, LINKS = 8, 200, 20
-TEXT_LIMIT, DESCRIPTION_LIMIT = 3_000, 120
+RESULTS = 8
+REPOSITORIES = 200
+LINKS = 20
+TEXT_LIMIT = 3_000
+DESCRIPTION_LIMIT = 120
 """Code points that are shown of a body, and of a repository's description."""
 _PAGES = 10
 
@@ -98,7 +101,8 @@ def find_filed_lines(plan: IssueId, audience: Audience) -> dict[int, IssueId | N
     An issue counts before ecos has read it, which may take until the next poll.
     """
     state = audience.state
-    served, known = SERVED.of(state).get(plan), ENTRIES.of(state).get(plan)
+    served = SERVED.of(state).get(plan)
+    known = ENTRIES.of(state).get(plan)
     if served is None or known is None or served.text != known.text:
         return {}
     parts = audience.work.near(plan).parts
@@ -132,7 +136,9 @@ class Lookups(Passages):
     """For one split of ``plan``. ``shown``: the items whose words the crew got; number 0 for a repository's files."""
 
     def __init__(self, plan: IssueId, context: Context, around: GatherDependencies) -> None:
-        self._plan, self._context, self._around = plan, context, around
+        self._plan = plan
+        self._context = context
+        self._around = around
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._index: Index[IssueId] | None = None
         self._asked = 0
@@ -172,7 +178,8 @@ class Lookups(Passages):
 
     async def role(self, user: Actor, repo: RepoId) -> Permission:
         """Ask until GitHub answers: after a failed call, a maintainer's plan would pass for an outsider's."""
-        context, failures = self._context, 0
+        context = self._context
+        failures = 0
         while True:
             try:
                 return await self._ask_role(user, repo)
@@ -194,8 +201,10 @@ class Lookups(Passages):
 
     async def brief(self, purpose: Purpose) -> Brief | None:
         """``None`` if the plan has no text. Its ``text`` is empty if an agent may not read it."""
-        audience, app = self._audience(), self._around.app or self.state.app
-        known, linked = audience.state.items.get(self._plan), work_of(self._plan, audience.state)
+        audience = self._audience()
+        app = self._around.app or self.state.app
+        known = audience.state.items.get(self._plan)
+        linked = work_of(self._plan, audience.state)
         made = briefing.brief(self._plan, purpose, audience, app, linked) if app else None
         if made is None or known is None or known.body is None:
             return None
@@ -346,7 +355,8 @@ class Lookups(Passages):
 
     async def _repositories(self, _: str) -> object:
         await self._list_repositories()
-        audience, repos = self._audience(), self._destinations()
+        audience = self._audience()
+        repos = self._destinations()
         rows = {
             audience.repository(one): plain(self._descriptions.get(one, ""), DESCRIPTION_LIMIT)
             for one in repos[:REPOSITORIES]

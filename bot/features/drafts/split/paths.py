@@ -78,7 +78,8 @@ class _Checker:
             tree = self.trees.get(file["repository"] or issue.repository) if file else None
             if file is None or tree is None or not tree.is_complete:
                 return piece[0]
-            path, unmarked = file["path"], piece[0].removesuffix(piece["mark"] or "")
+            path = file["path"]
+            unmarked = piece[0].removesuffix(piece["mark"] or "")
             if not (piece["mark"] or _looks_like_path(path, tree)):
                 return piece[0]
             if _exists(path, tree, is_exact=bool(piece["mark"])):

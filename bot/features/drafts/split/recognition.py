@@ -109,7 +109,8 @@ def link_found_part(inbound: Inbound, situation: Situation) -> Decision:
 
 def list_part_facts(found: PartFound, state: State, me: UserId, now: Instant) -> tuple[Fact, ...]:
     """List the facts that link the part to its plan, its lines and its blockers; none if that is not due."""
-    plan, part = found.item, found.part
+    plan = found.item
+    part = found.part
     if plan not in state.items or not _is_unlinked(part, state) or _is_outdated(found, state):
         return ()
     by = Provenance(me, "ecos", Permission.TRIAGE)

@@ -51,7 +51,8 @@ class SplitAdvanced(FeatureInbound):
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
     for plan in sorted(SPLITS.changed(changes.before, changes.after)):
-        was, split = SPLITS.of(changes.before).get(plan), SPLITS.of(changes.after).get(plan)
+        was = SPLITS.of(changes.before).get(plan)
+        split = SPLITS.of(changes.after).get(plan)
         if split is None:
             continue
         if was is None or was.draft != split.draft:
@@ -64,7 +65,8 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 def advanced(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, SplitAdvanced):
         return NOTHING
-    plan, split = inbound.item, SPLITS.of(situation.known).get(inbound.item)
+    plan = inbound.item
+    split = SPLITS.of(situation.known).get(inbound.item)
     if split is None or split.draft != inbound.draft or not split.underway:
         return NOTHING
     facts = [fact for one in split.parts for fact in _linked(plan, split, one, situation)]
@@ -75,14 +77,17 @@ def advanced(inbound: Inbound, situation: Situation) -> Decision:
         facts += (LinkDeclined(Link(one, Relation.PART_OF, plan), split.undone) for one in closed)
     settled = [*settle_dependencies(split, situation)]
     facts += settled
-    untracked, links = plan not in masters(situation.known), tuple(fact.link for fact in settled)
+    untracked = plan not in masters(situation.known)
+    links = tuple(fact.link for fact in settled)
     report = SplitReported(split.draft, split.parts, inbound.undone, untracked, links)
     return Decision((*facts, SplitEnded(plan))) + replying(plan, report, situation)
 
 
 def _linked(plan: IssueId, split: Split, part: Part, situation: Situation) -> Iterator[Fact]:
     """Links and approval come in one decision, so that no runner starts an issue before it is blocked."""
-    new, state, by = part.item, situation.known, split.by
+    new = part.item
+    state = situation.known
+    by = split.by
     if new is None or part.linked:
         return
     after = filter(None, (split.part(key).item for key in part.after))
@@ -120,7 +125,8 @@ class SplitWatcher(FeatureWorker):
             await changed.wait()
 
     def _due(self) -> list[SplitAdvanced]:
-        context, state = self._context, self._context.state
+        context = self._context
+        state = self._context.state
         if not (plans := _underway(state)):
             return []
         asked = {one.item for one in context.inbounds.values() if isinstance(one, SplitAdvanced)}

@@ -56,7 +56,8 @@ class CrewRunner(DraftRunner):
     async def _step(self, name: DraftId, step: Step, booked: Spent) -> None:
         """The planner reads files only in its first step. After that, log which it read."""
         await super()._step(name, step, booked)
-        draft, lookups = self._open(name), self._lookups.get(name)
+        draft = self._open(name)
+        lookups = self._lookups.get(name)
         if (
             draft
             and lookups
@@ -67,7 +68,8 @@ class CrewRunner(DraftRunner):
 
     async def _split(self, name: DraftId, draft: Draft) -> None:
         """The last step notes all items that the crew read or the proposal names, so that erasures reach them."""
-        context, item = self._context, draft.item
+        context = self._context
+        item = draft.item
         lookups = self._lookups[name] = Lookups(item, context, self._around)
         if len(draft.steps) > 1:
             await lookups.resume(lookups.words(dict(draft.steps).get(LOOKUPS)))
@@ -80,7 +82,8 @@ class CrewRunner(DraftRunner):
             stands = (*plan, *stamped((one.item for one in first.work), item, context.state))
             await self._log(name, item, BRIEF, strict_json.brief_text(first), stands)
         draft, made = self._briefed(name)
-        finished, verified = Finished((), Engine.TEMPLATE, fault=CrewFault.UNAPPROVED), None
+        finished = Finished((), Engine.TEMPLATE, fault=CrewFault.UNAPPROVED)
+        verified = None
         if made.text:
             finished = await self._found(name, partial(lookups.answer, made))
         if finished.proposal is not None:

@@ -50,7 +50,8 @@ class LinesMoved(Fact):
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:
-    table, found = SERVED.of(asked.state), list[Detail]()
+    table = SERVED.of(asked.state)
+    found = list[Detail]()
     for one in incoming_texts(asked.inbound, asked.state, asked.app.user) if table else ():
         served = None if one.origin.comment else table.get(one.origin.item)
         if served is None or one.text is None or one.text == served.text:
@@ -108,7 +109,8 @@ def followed(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _move(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
-    served, to = SERVED.of(branch).get(fact.item), dict(fact.moves)
+    served = SERVED.of(branch).get(fact.item)
+    to = dict(fact.moves)
     kept = (one for one in (served.lines if served else ()) if one.start in to)
     if lines := tuple(replace(one, start=to[one.start]) for one in kept):
         SERVED.put(branch, fact.item, Served(fact.text, lines), index)

@@ -111,7 +111,8 @@ def _undoing(message: SplitUndoing, audience: Audience) -> str:
 
 
 def _reported(message: SplitReported, audience: Audience) -> str:
-    say, filed = TEXTS[audience.language], {one.key for one in message.parts if one.item}
+    say = TEXTS[audience.language]
+    filed = {one.key for one in message.parts if one.item}
     rows: list[Markdown] = []
     for part in message.parts:
         name = audience.name(part.item) if part.item else ""
@@ -123,7 +124,8 @@ def _reported(message: SplitReported, audience: Audience) -> str:
             rows.append(say.unfiled_part(key=part.key, waits=not filed.issuperset(part.after)))
     for link in message.links:
         if audience.readable(link.source) and audience.readable(link.target):
-            waiting, blocker = audience.name(link.source), audience.name(link.target)
+            waiting = audience.name(link.source)
+            blocker = audience.name(link.target)
             rows.append(say.linked(waiting=waiting, blocker=blocker, undone=message.undone))
     return say.reported(
         draft=message.draft,
@@ -137,7 +139,8 @@ def _reported(message: SplitReported, audience: Audience) -> str:
 
 def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
     """The last split of ``item``, and the split that it comes from."""
-    say, splits = TEXTS[audience.language], SPLITS.of(audience.state)
+    say = TEXTS[audience.language]
+    splits = SPLITS.of(audience.state)
     if (split := splits.get(item)) is not None:
         yield say.was_split(
             draft=split.draft,

@@ -51,7 +51,8 @@ from bot.work.endings import is_dropped
 from bot.work.graph import reached
 from bot.work.plan import progress
 
-MOST_SKILLS, MOST_NEEDS = 5, 20
+MOST_SKILLS = 5
+MOST_NEEDS = 20
 SAME = 0.8
 """Titles with at least this cosine name the same work, unless something tells them apart."""
 COMPARED = 10_000
@@ -148,7 +149,8 @@ def verify(
 ) -> Verified:
     """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work."""
     verifier = _Verifier(proposal, brief, audience, by_model, findings or Findings())
-    kept, problems = dict[str, Checked](), list[Problem]()
+    kept = dict[str, Checked]()
+    problems = list[Problem]()
     keys = Counter(one.key for one in proposal.issues)
     for place, issue in enumerate(proposal.issues):
         key = issue.key if _KEY.fullmatch(issue.key) else ""
@@ -262,8 +264,11 @@ class _Verifier:
         findings: Findings,
     ) -> None:
         self._quotes_code = findings.quotes_code
-        self._brief, self._audience, self._by_model = brief, audience, by_model
-        self._state, self._keys = audience.state, {one.key for one in proposal.issues}
+        self._brief = brief
+        self._audience = audience
+        self._by_model = by_model
+        self._state = audience.state
+        self._keys = {one.key for one in proposal.issues}
         self._destinations = {*destinations(brief.target, audience)} - findings.without_issues
         self._plan = join_given_texts(brief)
         self._words = keep_words(self._plan)
@@ -312,13 +317,15 @@ class _Verifier:
 
     def checked(self, issue: ProposedIssue) -> Checked:
         """For an issue without problems. Names are then written as ecos writes them."""
-        audience, lines = self._audience, {one.id for one in self._brief.theory}
+        audience = self._audience
+        lines = {one.id for one in self._brief.theory}
         repo = repository_named(issue.repository, audience)
         assert repo is not None
         after = tuple(dict.fromkeys(one for one in issue.needs if one in self._keys))
         named = (item_named(one, audience) for one in issue.needs if one not in after)
         items = tuple(dict.fromkeys(filter(None, named)))
-        skills, known = dict.fromkeys(map(skill_in, issue.skills)), known_skills(audience)
+        skills = dict.fromkeys(map(skill_in, issue.skills))
+        known = known_skills(audience)
         cleaned = replace(
             issue,
             repository=str(audience.repository(repo)),
@@ -359,8 +366,11 @@ class _Verifier:
 
     def duplicates(self, issues: Sequence[Checked]) -> Iterator[Problem]:
         """Each is compared with the plan's work, and with the items and earlier proposed issues of its repository."""
-        audience, state, plan = self._audience, self._state, self._brief.target
-        repos, work = {one.repo for one in issues}, progress(plan, audience.work).items
+        audience = self._audience
+        state = self._state
+        plan = self._brief.target
+        repos = {one.repo for one in issues}
+        work = progress(plan, audience.work).items
         near = (one for one in state.items.values() if one.id.repo in repos)
         newest = heapq.nlargest(COMPARED, near, key=lambda one: (one.created_at, one.id))
         others = sorted(work.union(one.id for one in newest) - {plan})
@@ -376,13 +386,15 @@ class _Verifier:
                 if score < SAME:
                     break
                 if isinstance(other, int):
-                    item, earlier = None, issues[other]
+                    item = None
+                    earlier = issues[other]
                     are_steps = earlier.issue.key in one.after or one.issue.key in earlier.after
                     are_same_words = terms(titles[other]) == terms(one.issue.title)
                     counts = other < place and earlier.repo == one.repo
                     counts = counts and (are_same_words or not are_steps)
                 else:
-                    item, counts = other, other.repo == one.repo or other in work
+                    item = other
+                    counts = other.repo == one.repo or other in work
                 if counts and not are_told_apart(titles[other], one.issue.title):
                     yield Problem(one.issue.key, Flaw.DUPLICATE, item)
                     break
@@ -399,7 +411,8 @@ class _Verifier:
             yield Flaw.NO_QUOTE
         if self._by_model and not _LIST.search(issue.body):
             yield Flaw.NO_CRITERIA
-        repo, there = repository_named(issue.repository, self._audience), self._audience
+        repo = repository_named(issue.repository, self._audience)
+        there = self._audience
         if repo is None or repo not in self._destinations:
             yield Flaw.REPOSITORY
         else:
@@ -459,7 +472,8 @@ class _Verifier:
 
     def _names(self, text: str, hidden: RepositorySnapshot) -> bool:
         """A name that the plan has, or that a visible repository has too, reveals nothing."""
-        name, folded = hidden.name.name, text.casefold()
+        name = hidden.name.name
+        folded = text.casefold()
         if name.casefold() not in folded:
             return False
         if has_name(text, re.escape(str(hidden.name))):

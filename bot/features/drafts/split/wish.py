@@ -39,7 +39,8 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
         raise NoDraft(CrewFault.UNGROUNDED)
     if not all(audience.may_name(cited.item.repo) for cited in earlier.cites):
         return Wish(words, None, ())
-    shown, answer = comment.read(text), _read_last_answer(earlier, brief, audience)
+    shown = comment.read(text)
+    answer = _read_last_answer(earlier, brief, audience)
     quotes = {issue.key: issue.quote for issue in answer.issues}
     ids = _number_lines(brief, audience)
     unticked = [issue for issue in shown.unticked_issues if issue.title]

@@ -64,12 +64,14 @@ def find_fetched_addresses(text: str) -> set[str]:
 
 def are_told_apart(first: str, second: str) -> bool:
     """Tell whether titles with nearly the same words differ in a number, a negation or a direction."""
-    first, second = unaccented(first.casefold()), unaccented(second.casefold())
+    first = unaccented(first.casefold())
+    second = unaccented(second.casefold())
     if set(re.findall("[0-9]+", first)) != set(re.findall("[0-9]+", second)):
         return True
     if bool(_REVERSING.search(first)) != bool(_REVERSING.search(second)):
         return True
-    first_goal, second_goal = _find_goal(first), _find_goal(second)
+    first_goal = _find_goal(first)
+    second_goal = _find_goal(second)
     return bool(first_goal and second_goal) and not (
         first_goal <= second_goal or second_goal <= first_goal
     )

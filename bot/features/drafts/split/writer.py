@@ -62,7 +62,8 @@ def made(
     gaps: Sequence[Markdown],
 ) -> Made:
     """``verified``: the crew's proposal, if it made one. ``gaps``: what it could not see, or got wrong."""
-    writer, fault = _Writer(brief, audience), finished.fault
+    writer = _Writer(brief, audience)
+    fault = finished.fault
     say = TEXTS[audience.language]
     if verified is not None:
         read = finished.proposal.lines_read if finished.proposal else None
@@ -85,7 +86,9 @@ def made(
 
 class _Writer:
     def __init__(self, brief: Brief, audience: Audience) -> None:
-        self._brief, self._audience, self._say = brief, audience, TEXTS[audience.language]
+        self._brief = brief
+        self._audience = audience
+        self._say = TEXTS[audience.language]
         entries = ENTRIES.of(audience.state).get(brief.target)
         self._source = (audience.words(entries.text) if entries else None) or ""
         starts = defaultdict[str, list[int]](list)
@@ -149,7 +152,8 @@ class _Writer:
 
     def _with_requirements(self, one: Checked) -> Checked:
         """It also waits for what its lines require."""
-        audience, lines = self._audience, (*one.issue.lines, *one.skipped_lines)
+        audience = self._audience
+        lines = (*one.issue.lines, *one.skipped_lines)
         starts = {*map(self._starts.get, lines)}
         listed = read_listing(self._brief.target, audience.work, as_master=True).entries
         entries = (entry for entry in listed if entry.start in starts)
@@ -165,7 +169,8 @@ class _Writer:
         held: Collection[str] = (),
     ) -> Made:
         """``doubts``: for the key of an issue, existing work that may be the same. ``held``: other keys not to tick."""
-        issues, problems = [*map(self._with_requirements, verified.issues)], [*verified.problems]
+        issues = [*map(self._with_requirements, verified.issues)]
+        problems = [*verified.problems]
         for one in tuple(issues):
             written = self._written(one)
             shown = f"{comment.row(written, ticked=True)}\n\n{self._block(one, {})}"
@@ -220,7 +225,8 @@ class _Writer:
     def _issues(
         self, issues: Sequence[Checked], doubts: Mapping[str, IssueId], held: Collection[str]
     ) -> Iterator[str]:
-        audience, written = self._audience, [*map(self._written, issues)]
+        audience = self._audience
+        written = [*map(self._written, issues)]
         unwanted = list_unticked(self._brief.wish)
         unticked = {
             *doubts,

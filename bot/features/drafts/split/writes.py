@@ -114,16 +114,15 @@ def _split(action: FilePart | ClosePart, state: State) -> Split | None:
 
 def _in_repository(task: Task, action: FilePart | ClosePart, audience: Audience) -> Task:
     """With the issue's title and text. Without them if they are erased, or may not be in its repository any more."""
-    state, split = audience.state, _split(action, audience.state)
+    state = audience.state
+    split = _split(action, audience.state)
     if split is None or (repo := split.part(action.key).repo) not in destinations(
         action.item, audience
     ):
         return task
     issues = comment.read(audience.words(split.body) or "").issues
-    issue, home = (
-        next((one for one in issues if one.key == action.key), None),
-        state.repositories[repo],
-    )
+    issue = next((one for one in issues if one.key == action.key), None)
+    home = state.repositories[repo]
     if issue is None or home.installation is None:
         return task
     footer = TEXTS[replace(audience, where=home.snapshot).language].footer(
@@ -150,7 +149,8 @@ def _to_file(task: Task, action: FilePart, audience: Audience) -> Task:
     there = _in_repository(task, action, audience)
     if not isinstance(there.plan, NewIssue):
         return there
-    part, lines = split.part(action.key), _digest_own_lines(action, audience)
+    part = split.part(action.key)
+    lines = _digest_own_lines(action, audience)
     siblings = filter(None, (split.part(key).item for key in part.after))
     details = write_details(lines, (*siblings, *part.waits_for))
     repeats = partial(_repeats, action, there.plan.title, lines, audience.state)
@@ -172,7 +172,8 @@ def _repeats(
     action: FilePart, title: str, lines: frozenset[str], state: State, issue: MarkedIssue
 ) -> bool:
     """Whether ``issue`` was filed for the same plan with this title or for one of these lines, and was not dropped."""
-    item, origin = IssueId(action.repo, issue.number), read_origin(issue.body or "")
+    item = IssueId(action.repo, issue.number)
+    origin = read_origin(issue.body or "")
     if origin is None or find_plan(origin, state) != action.item:
         return False
     is_sibling = any(part.item == item for part in SPLITS.of(state)[action.item].parts)
@@ -204,7 +205,8 @@ async def _file(task: Task) -> Result:
 
 def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
     split = _split(action, audience.state)
-    part, there = split.part(action.key) if split else None, _in_repository(task, action, audience)
+    part = split.part(action.key) if split else None
+    there = _in_repository(task, action, audience)
     if split is None or part is None or part.item is None or not isinstance(there.plan, NewIssue):
         return task
     if part.item.repo != part.repo or _is_worked_on(part.item, split, audience):
@@ -216,7 +218,8 @@ def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
 
 def _is_worked_on(item: IssueId, split: Split, audience: Audience) -> bool:
     """Also if an item outside the split relies on it."""
-    state, near = audience.state, audience.work.near(item)
+    state = audience.state
+    near = audience.work.near(item)
     held = any(item in table.of(state) for table in (LAPSES, *HOLDS))
     relying = {*near.parts, *near.closed_by, *near.served_by, *near.needed_by, *near.duplicates}
     held_up = (link.source for link in split.list_new_links() if link.target == item)
@@ -232,7 +235,8 @@ async def _close(task: Task) -> Result:
     seen = await ask(task, call, lambda body: parse(body, _Issue, "an issue"))
     if not isinstance(seen, Success):
         return failure(task, seen)
-    issue, closed = seen.body, Details(PartClosed())
+    issue = seen.body
+    closed = Details(PartClosed())
     if issue.state == "closed":
         ours = task.tries.uncertain and issue.state_reason == "not_planned"
         return Performed(seen.status, already=True, details=closed if ours else Details())
@@ -265,7 +269,8 @@ def _touches(body: Any) -> list[Comment]:
 
 
 def _note(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
-    action, filed = pending.action, done.details.get(IssueFiled)
+    action = pending.action
+    filed = done.details.get(IssueFiled)
     assert isinstance(action, FilePart | ClosePart)
     if _split(action, branch) is None:
         return

@@ -59,14 +59,16 @@ class MasterWatcher(FeatureWorker):
             await self._note_links()
             if due is not None and due <= context.now:
                 await self._report()
-            due, watching = self._next_comparison(), bool(self._items())
+            due = self._next_comparison()
+            watching = bool(self._items())
             await changed.wait(due)
             if watching:  # pause, but not through an import: it could begin and end unnoticed
                 await imports.wait(min(due or FOREVER, self._next(LINKS)))
 
     def _next_comparison(self) -> Instant | None:
         """The next fixed time if anything is new or held; otherwise when a mute ends."""
-        context, items = self._context, self._items()
+        context = self._context
+        items = self._items()
         if items and (self._held or self._compared is not context.state.versions):
             return self._next(context.limits.redraft)
         ends = (silent_until(item, context.state) for item in items)
@@ -79,7 +81,8 @@ class MasterWatcher(FeatureWorker):
     async def _report(self) -> None:
         """Report news once two comparisons agree, so that a burst leads to one proposal."""
         self._compared = self._context.state.versions
-        held, self._held = self._held, {}
+        held = self._held
+        self._held = {}
         for item in self._items():
             if (found := self._compare(item)) is None:
                 continue
@@ -115,7 +118,8 @@ class MasterWatcher(FeatureWorker):
             return None
 
     def _difference(self, item: IssueId) -> Report | None:
-        context, state = self._context, self._context.state
+        context = self._context
+        state = self._context.state
         undecided = (one for one in context.inbounds.values() if isinstance(one, Report))
         if item not in state.items or any(one.item == item for one in undecided):
             return None
@@ -136,7 +140,8 @@ class MasterWatcher(FeatureWorker):
 
 def _is_outdated(draft: Draft, now: tuple[Mark, ...], readers: Audience) -> bool:
     """Whether ``draft`` cannot be approved. An update also ends if its issue is closed, or there is more news."""
-    item, state = draft.item, readers.state
+    item = draft.item
+    state = readers.state
     if PURPOSES[draft.purpose].is_stale(draft, state) or misquotes(draft, state, readers.words):
         return True
     _, since = masters.differences(masters.applied(seen_at(item, state), draft.news), now)

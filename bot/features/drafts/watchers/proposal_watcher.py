@@ -55,7 +55,8 @@ class ProposalWatcher(FeatureWorker):
 
         ``is_inherited``: it is from before the start, so it may have ended since the log was backed up.
         """
-        context, look_at = self._context, None
+        context = self._context
+        look_at = None
         is_checked = not is_inherited
         while (draft := OPEN.of(context.state).get(name)) is not None:
             if not is_checked:

@@ -108,7 +108,8 @@ class SectionUpdater(FeatureWorker):
             self._due.pop(item, None)
 
     async def _propose(self, item: IssueId) -> None:
-        state, section = self._context.state, THEORIES.of(self._context.state)[item]
+        state = self._context.state
+        section = THEORIES.of(self._context.state)[item]
         del self._due[item]
         if any(open_at(item, state, _PURPOSE)):
             self._due[item] = Instant(self._context.now + self._context.limits.redraft)

@@ -46,7 +46,8 @@ def brief(
 
     ``subjects`` replace the linked work; a brief of them needs no plan.
     """
-    known, where = audience.state.items.get(item), audience.where
+    known = audience.state.items.get(item)
+    where = audience.where
     words = audience.words(known.body) if known is not None and known.body is not None else None
     if known is None or where is None:
         return None
@@ -116,7 +117,8 @@ def _theory(place: int, entry: Entry, ids: Known, items: Sequence[IssueId]) -> T
 
 
 def _named(entry: Entry, audience: Audience) -> list[IssueId]:
-    state, where = audience.state, audience.where
+    state = audience.state
+    where = audience.where
     found = (name_lookup.look_up(mention, where, state) for mention in entry.mentions)
     return [one[1] for one in found if one is not None]
 

@@ -155,7 +155,8 @@ class DraftRunner(DraftWriter):
 
     async def _take_news(self, name: DraftId, item: IssueId) -> None:
         """An update that a person asked for includes the waiting news, so that it is not proposed a second time."""
-        context, cause = self._context, f"crew:{name}:news"
+        context = self._context
+        cause = f"crew:{name}:news"
         now = masters.marks(item, self._audience(item))
         _, news = masters.differences(seen_at(item, context.state), now)
         await context.propose(Received(MastersSeen(item, news, draft=name)), cause)
@@ -163,11 +164,14 @@ class DraftRunner(DraftWriter):
 
     async def _brief(self, name: DraftId, draft: Draft) -> None:
         """Write the brief for the crew to the log."""
-        context, item = self._context, draft.item
+        context = self._context
+        item = draft.item
         if draft.purpose is Purpose.UPDATES and not draft.unasked:
             await self._take_news(name, item)
             draft = self._open(name) or draft
-        app, audience, subjects = self._around.app or context.state.app, self._audience(item), None
+        app = self._around.app or context.state.app
+        audience = self._audience(item)
+        subjects = None
         if report := REPORTS.get(draft.purpose):
             subjects = [
                 one for one in dict.fromkeys(report(draft, audience).subjects()) if one != item
@@ -185,7 +189,8 @@ class DraftRunner(DraftWriter):
         self, name: DraftId, item: IssueId, step: str, words: str, stands: tuple[Cited, ...]
     ) -> None:
         """Log a step that ecos takes itself."""
-        text, cause = self._text(words, item, CREW), f"crew:{name}:{step}"
+        text = self._text(words, item, CREW)
+        cause = f"crew:{name}:{step}"
         taken = CrewStepped(name, item, step, text.id, stands=stands)
         await self._context.propose(Received(taken), cause, (text,))
         await self._context.decided(cause)
@@ -276,7 +281,8 @@ class DraftRunner(DraftWriter):
 
     def _allowance(self, draft: Draft) -> Spent:
         """What is left of the draft's own budget and of the day's, minus what is reserved for other drafts."""
-        limits, day = self._context.limits, spent_today(self._context.state, self._context.now)
+        limits = self._context.limits
+        day = spent_today(self._context.state, self._context.now)
         for other in self._reserved.values():
             day += other
         left = limits.day.less(day)

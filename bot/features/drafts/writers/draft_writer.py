@@ -20,7 +20,8 @@ class NoDraft(Exception):
     """The draft cannot be made."""
 
     def __init__(self, fault: CrewFault, trouble: str | None = None) -> None:
-        self.fault, self.trouble = fault, trouble
+        self.fault = fault
+        self.trouble = trouble
 
 
 class DraftWriter(FeatureWorker):

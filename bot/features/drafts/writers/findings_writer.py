@@ -23,7 +23,8 @@ from bot.vocabulary import DraftId, TextId
 
 KINDS = (NoteKind.DECISION, NoteKind.FINDING)
 """The kinds of notes, by priority if not all fit."""
-PART_LIMIT, LIMIT = 10_000, 24_000
+PART_LIMIT = 10_000
+LIMIT = 24_000
 """Limits in code points: for one session's notes, and for the section. Further notes are only counted."""
 
 _COMMIT = re.compile(r"\b[0-9a-f]{7,40}\b", re.IGNORECASE)
@@ -45,12 +46,14 @@ def with_part(
     if not notes:
         return section, []
     if old := part_in(section, session):
-        before, after = section[: old.start()], section[old.end() :]
+        before = section[: old.start()]
+        after = section[old.end() :]
     else:
         before, after = f"{section or f'## {say.findings_title()}'}\n\n", ""
     room = min(PART_LIMIT, LIMIT - len(before) - len(after))
     blocks, shown = [f"### {say.session_title(session=session)}"], []
-    elsewhere, repeated = {*(before + after).splitlines()}, 0  # a restored session has copies
+    elsewhere = {*(before + after).splitlines()}
+    repeated = 0  # a restored session has copies
     for kind in KINDS:
         rows = []
         for note in notes:
@@ -85,7 +88,8 @@ class FindingsWriter(DraftWriter):
     purpose = Purpose.FINDINGS
 
     async def _draft(self, name: DraftId) -> None:
-        context, failures = self._context, count()
+        context = self._context
+        failures = count()
         while (draft := self._open(name)) is not None:
             try:
                 report, texts = await self._read(name, draft)
@@ -102,7 +106,8 @@ class FindingsWriter(DraftWriter):
             await standing_text(item, self.purpose, section, self._context) if section else ""
         )
         say = TEXTS[self._audience(item).language]
-        quotes, unheard = [], 0
+        quotes = []
+        unheard = 0
         for id_, session in self._sessions(draft, earlier):
             contents, logged = await self._contents(id_, session)
             unheard = max(unheard, contents.unheard)
@@ -128,7 +133,8 @@ class FindingsWriter(DraftWriter):
         self, name: SessionId, session: Session
     ) -> tuple[Contents, dict[str, TextId]]:
         """The notes, and the text of each logged one by its key. One that is logged during the read is left out."""
-        read, words = self._context.session, self._context.words
+        read = self._context.session
+        words = self._context.words
         logged = {note.key: one.words.text for one in session.logged if (note := one.note(words))}
         if read is None:
             return Contents(logged_notes(session.logged, words)), logged

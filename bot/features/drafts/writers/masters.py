@@ -36,8 +36,11 @@ class Progress:
 
 
 def progress(item: IssueId, audience: Audience) -> Progress:
-    found, state = plan.progress(item, audience.work), audience.state
-    work, done, total = found.items, found.done, found.total
+    found = plan.progress(item, audience.work)
+    state = audience.state
+    work = found.items
+    done = found.done
+    total = found.total
     left = tuple(sorted(filter(audience.open, work)))
     tasks = tuple(audience.tasks(item, [one for one in found.tasks if not one.ticked]))
     blockers = tuple(one.item for one in audience.work.blockers(item))

@@ -21,10 +21,12 @@ class PapersWriter(DraftWriter):
     purpose = Purpose.BIBLIOGRAPHY
 
     async def _draft(self, name: DraftId) -> None:
-        context, draft = self._context, self._open(name)
+        context = self._context
+        draft = self._open(name)
         if draft is None or (known := context.state.items.get(draft.item)) is None:
             raise NoDraft(CrewFault.UNGROUNDED)
-        item, read = draft.item, stamp(draft.item, draft.item, context.state)
+        item = draft.item
+        read = stamp(draft.item, draft.item, context.state)
 
         async def ask(query: Query) -> tuple[Paper, ...]:
             if not self._may_send(item):
@@ -32,7 +34,8 @@ class PapersWriter(DraftWriter):
             return await context.library.ask(query)
 
         text = without_sections(known.body and context.words(known.body))
-        library, language = replace(context.library, ask=ask), self._audience(item).language
+        library = replace(context.library, ask=ask)
+        language = self._audience(item).language
         made = await bibliography(text, self._domain(draft), library, language)
         if not self._may_send(item):
             await self._report(PapersChecked(name, item, SyncOutcome.PRIVATE))
@@ -56,7 +59,8 @@ class PapersWriter(DraftWriter):
 
     async def _outcome(self, item: IssueId, made: Bibliography) -> SyncOutcome:
         """An incomplete result replaces no earlier one."""
-        context, written = self._context, await self._written(item)
+        context = self._context
+        written = await self._written(item)
         drafts = (OPEN.of(context.state)[one] for one in open_at(item, context.state, self.purpose))
         waiting = [
             context.words(one.body)

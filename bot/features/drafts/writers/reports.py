@@ -37,7 +37,9 @@ class Report:
 
     def __init__(self, draft: Draft, audience: Audience) -> None:
         self.cited = {draft.item}
-        self._draft, self._audience, self._say = draft, audience, TEXTS[audience.language]
+        self._draft = draft
+        self._audience = audience
+        self._say = TEXTS[audience.language]
         self._statements: dict[IssueId, list[TheoryFact]] = {}
         self._matched: set[tuple[IssueId, TheoryFact]] = set()
         self._engine = Engine.TEMPLATE
@@ -54,7 +56,8 @@ class Report:
         raise NotImplementedError
 
     def text(self, brief: Brief, finished: Finished, now: Instant) -> str | None:
-        paired, self._engine = set(finished.pairs), finished.engine
+        paired = set(finished.pairs)
+        self._engine = finished.engine
         for work in brief.work:
             named = [one for one in brief.theory if work.id in one.refers]
             found = [
@@ -123,7 +126,8 @@ class Report:
                 yield from (f"  {self._work_row(one, self._how(one, key))}" for one in others)
 
     def _work_row(self, item: IssueId, how: str = "", entry: str = "") -> str:
-        name, blockers = self._named(item), self._blockers(self._waits_for(item))
+        name = self._named(item)
+        blockers = self._blockers(self._waits_for(item))
         return f"- {self._say.work_for(name=name, entry=entry, how=how, blockers=blockers)}"
 
     def _entry(self, words: str) -> Markdown:
@@ -196,7 +200,8 @@ class Updates(Report):
         return not self._news.isdisjoint((master, *quoted_items, *named))
 
     def _head(self, master: IssueId) -> str:
-        found, item = self._progress[master], self._draft.item
+        found = self._progress[master]
+        item = self._draft.item
         seen = seen_at(item, self._audience.state)
         was = next((one.status for one in seen if one.master == one.item == master), None)
         return self._say.linked_master(
@@ -270,7 +275,8 @@ class Changelog(Report):
         return [one for one in finished if self._audience.since(one) >= self._draft.since]
 
     def _lines(self) -> Iterator[str]:
-        finished, since = self.subjects(), self._draft.since
+        finished = self.subjects()
+        since = self._draft.since
         if shown := self._briefed(finished):
             yield f"## {self._say.changelog_title(since=day(since) if since else '')}"
             for date, items in groupby(shown, self._day):

@@ -52,7 +52,8 @@ _MENDS = (
 
 def section(brief: Brief, found: Sequence[Found], finished: Finished, name: Name) -> str:
     """``found`` in the language of ``brief``; what does not fit is counted. ``name`` returns an item as a link."""
-    say, room = TEXTS[brief.language], LIMIT
+    say = TEXTS[brief.language]
+    room = LIMIT
     writer = _Writer(say, finished.engine, name)
     parts, left_out = [f"## {say.theory_title()}"], 0
     for finding in ORDER:
@@ -146,7 +147,8 @@ def _quoted(words: str, works: Sequence[WorkFact], refers: Collection[FactId]) -
     bare = {work.item.number for work in works if work.id in refers}
 
     def cut(name: re.Match[str]) -> str:
-        repo, number = name["repo"] or "", name["number"]
+        repo = name["repo"] or ""
+        number = name["number"]
         if f"{repo.rpartition('/')[2]}{number}".casefold() in full:
             return _CUT
         if repo and not name["gap"]:

@@ -38,7 +38,8 @@ class ListOutdated(UserMistake):
 
 
 async def list_for_terminal(caller: Caller, asked: ListMerge) -> MergeList:
-    item, audience = caller.item(asked.item), _make_audience(caller)
+    item = caller.item(asked.item)
+    audience = _make_audience(caller)
     listing = Listing({}, ())
     if not asked.only_request:
         listing = await fetch_listing(item, audience, caller.ports.github.send)
@@ -48,7 +49,8 @@ async def list_for_terminal(caller: Caller, asked: ListMerge) -> MergeList:
 
 async def request_for_terminal(calls: Calls, caller: Caller, asked: RequestMerge) -> bool:
     """Return whether anything was requested or cancelled. Raises UserMistake."""
-    item, audience = caller.item(asked.item), _make_audience(caller)
+    item = caller.item(asked.item)
+    audience = _make_audience(caller)
     if asked.cancel:
         return await cancel_merge(calls, item, audience)
     await request_merge(calls, KEY_HOLDER, item, audience, asked)
@@ -63,7 +65,8 @@ def describe_merge(
     command: str = PLAN_COMMAND,
 ) -> MergeList:
     """Describe ``listing``, and the last request for ``item``. ``command`` shows the dependencies to this reader."""
-    state, say = audience.state, TEXTS[language]
+    state = audience.state
+    say = TEXTS[language]
     request = MERGE_REQUESTS.of(state).get(item)
     requested = [
         _make_row(
@@ -109,7 +112,8 @@ async def request_merge(
     asked: RequestMerge,
 ) -> None:
     """Record the request for exactly the pull requests that were shown. Raises UserMistake."""
-    state, asked_at = calls.replica.state, calls.ports.now()
+    state = calls.replica.state
+    asked_at = calls.ports.now()
     send: Send = calls.ports.github.send
     if not state.policy.merge:
         raise UserMistake(OFF)
@@ -155,7 +159,8 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
 
 
 def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
-    say, state = TEXTS[language], audience.state
+    say = TEXTS[language]
+    state = audience.state
     for run in failed_runs(pinned.pull, state) if pinned.stage is Stage.WAITING else ():
         if blame_failure(run) is Blame.DEPENDENCY_MERGED and needs_person_to_rerun(run):
             repository = state.repositories[pinned.pull.repo].snapshot.name

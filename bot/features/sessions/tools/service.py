@@ -52,7 +52,8 @@ class SessionTools:
         self._group = group
 
     async def create(self, caller: Caller, asked: tools.SessionCreate) -> tools.SessionReport:
-        item, new = caller.workable(asked.item), self._new_id()
+        item = caller.workable(asked.item)
+        new = self._new_id()
         running = 1 + len(self._sessions.standings(new))
         too_few = f"{asked.replicas} replicas were asked for, and this ecos has {running}"
         joins = any(one.closed is None for _, one in sessions_at(item, caller.state))
@@ -84,8 +85,10 @@ class SessionTools:
 
     async def note(self, caller: Caller, asked: tools.SessionNote) -> tools.SessionNoted:
         name, session = await self._current(caller, asked.session)
-        call, by = _call(caller, name, SessionVerb.NOTE), str(caller.holder)
-        kind, words = NoteKind(asked.kind), checked("note", asked.text)
+        call = _call(caller, name, SessionVerb.NOTE)
+        by = str(caller.holder)
+        kind = NoteKind(asked.kind)
+        words = checked("note", asked.text)
         if session.closed is not None:
             raise UserMistake(CLOSED)
         before = (
@@ -109,7 +112,8 @@ class SessionTools:
             message = f"Session {name} of {caller.name(session.item)}."
             return await self._shown(caller, name, {"message": message}, asked.size)
         name, session, at = _then(caller, asked.session, asked.timestamp)
-        then, now = await self._sessions.contents(name, at), await self._sessions.contents(name)
+        then = await self._sessions.contents(name, at)
+        now = await self._sessions.contents(name)
         joined = [one.name for one in session.participants if one.since <= at]
         message = f"Session {name} of {caller.name(session.item)} as of {timestamp(at)}."
         past = {"as_of": timestamp(at), "since": view.since(session, at, then, now)}
@@ -131,9 +135,11 @@ class SessionTools:
         return {"ok": True, "message": f"Sessions: {len(found)}{more}.", "sessions": listed}
 
     async def restore(self, caller: Caller, asked: tools.SessionRestore) -> tools.SessionReport:
-        (name, session, at), new = _then(caller, asked.session, asked.timestamp), self._new_id()
+        (name, session, at) = _then(caller, asked.session, asked.timestamp)
+        new = self._new_id()
         call = replace(_call(caller, name, SessionVerb.OPEN), session=new, source=Source(name, at))
-        then, now = await self._sessions.contents(name, at), await self._sessions.contents(name)
+        then = await self._sessions.contents(name, at)
+        now = await self._sessions.contents(name)
 
         async def copy() -> None:
             await commit_call(self._calls, replace(call, replicas=session.replicas))
@@ -152,7 +158,8 @@ class SessionTools:
         if caller.grant == OPERATOR:  # `ecos erase` also erases what is out of reach
             repos = caller.sees | find_out_of_reach(caller.state)
             caller = dataclasses.replace(caller, sees=repos, works=repos)
-        call, what = _call(caller, asked.session, SessionVerb.ERASE), asked.note.strip().lower()
+        call = _call(caller, asked.session, SessionVerb.ERASE)
+        what = asked.note.strip().lower()
         message = await _erase(caller, call, what, self._calls, self._sessions)
         return self._done(caller, call.session, message)
 
@@ -180,7 +187,8 @@ class SessionTools:
     async def _shown(
         self, caller: Caller, name: SessionId, more: JsonObject, size: int = tools.SIZE
     ) -> tools.SessionReport:
-        contents, session = await self._sessions.contents(name), _named(caller, name)[1]
+        contents = await self._sessions.contents(name)
+        session = _named(caller, name)[1]
         result = {**self._done(caller, name, ""), **more}
         result["sync"] = view.sync(name, session, self._sessions)
         if session.strategy is Strategy.EVENTUAL:
@@ -237,7 +245,8 @@ def _named(caller: Caller, words: str) -> tuple[SessionId, Session]:
 
 def _then(caller: Caller, words: str, time: str) -> tuple[SessionId, Session, Instant]:
     """Of the sessions of an issue, the last one that had been opened by then. A time to come means now."""
-    found, instant = _meant(caller, words), instant_in(time)
+    found = _meant(caller, words)
+    instant = instant_in(time)
     if instant is None:
         raise UserMistake(f"{quoted(time)} is no time: write 2025-11-05T20:00:00Z")
     if then := last_opened(found, at := min(instant, caller.ports.now())):
@@ -267,7 +276,8 @@ async def _erase(
     meant = _with_copies(call.session, every) if what in WHOLE else {*every}
     kept = {one.words.text for name in every.keys() - meant for one in every[name].logged}
     pad = await sessions.erasures(call.session, (), pad=what in WHOLE)
-    changed, shared = [], False
+    changed = []
+    shared = False
     texts = {
         name: {one.words.text for one in every[name].logged if one.note(caller.words) in notes}
         for name in meant

@@ -51,7 +51,8 @@ def body(contents: Contents, joined: list[str], present: set[str], size: int) ->
         f"{kind}s": [one for one in reversed(contents.notes) if one.kind is kind]
         for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE)
     }
-    counts, most = {name: len(each) for name, each in {"tasks": tasks, **notes}.items()}, size // 20
+    counts = {name: len(each) for name, each in {"tasks": tasks, **notes}.items()}
+    most = size // 20
     return {
         "participants": [{"name": one, "present": one in present} for one in names],
         "tasks": [{"status": one.kind.value} | entry(one) for one in tasks[:most]],
@@ -73,7 +74,8 @@ async def nearest(
     """The sessions of the first of ``items``. Plain notes and finished tasks are last, so they are left out first."""
     having = {session.item for session in SESSIONS.of(caller.state).values()}
     near = [sessions_at(item, caller.state)[0] for item in items if item in having]
-    each, left_out["sessions"] = list[tuple[str, Note]](), len(near[NEAREST:])
+    each = list[tuple[str, Note]]()
+    left_out["sessions"] = len(near[NEAREST:])
     try:
         for name, _ in near[:NEAREST]:
             notes = (await sessions.contents(name)).notes

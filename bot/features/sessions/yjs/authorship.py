@@ -92,7 +92,8 @@ def _in_order(own: Sequence[Insertion], clocks: defaultdict[int, int]) -> Iterat
     queues: defaultdict[int, deque[Insertion]] = defaultdict(deque)
     for one in own:
         queues[one.client].append(one)
-    due, blocked = [*queues], defaultdict[int, list[int]](list)
+    due = [*queues]
+    blocked = defaultdict[int, list[int]](list)
     while due:
         queue = queues[client := due.pop()]
         while queue:

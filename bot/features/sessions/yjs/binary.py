@@ -4,7 +4,10 @@ import struct
 
 from bot.errors import UserMistake
 
-OBJECT, STRING, INTEGER, DOUBLE = 118, 119, 125, 123
+OBJECT = 118
+STRING = 119
+INTEGER = 125
+DOUBLE = 123
 _FIXED = {124: ">f", DOUBLE: ">d", 122: ">q"}
 
 

@@ -30,7 +30,9 @@ class Document:
 
     def __init__(self, merged: Callable[[bytes], None] = lambda _: None) -> None:
         self.clocks: dict[int, int] = {}
-        self.keyed, self.deleted, self.written = Ranges(), Ranges(), Ranges()
+        self.keyed = Ranges()
+        self.deleted = Ranges()
+        self.written = Ranges()
         self.notes: defaultdict[Note, set[Id]] = defaultdict(set)
         self.halves: set[Id] = set()
         self._merged = merged

@@ -86,7 +86,8 @@ class Documents:
                 self._drop(name)
 
     async def _follow(self, state: State) -> None:
-        store, table = self.store, SESSIONS.of(state)
+        store = self.store
+        table = SESSIONS.of(state)
         store.open()
         wanted: dict[str, Session] = {
             name: one for name, one in table.items() if one.strategy is Strategy.EVENTUAL
@@ -96,7 +97,8 @@ class Documents:
             structlog.get_logger().warning(MISSING, sessions=sorted(missing))
         for name in wanted.keys() - store.sessions:
             store.register(name, wanted[name].index, 0)
-        self._wanted, self._lengths = wanted, {name: store.lengths[name] for name in wanted}
+        self._wanted = wanted
+        self._lengths = {name: store.lengths[name] for name in wanted}
         for name in store.sessions.keys() - wanted:
             if store.sessions[name][0] <= state.applied:  # else this replica still copies the log
                 self._drop(name)

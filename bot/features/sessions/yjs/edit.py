@@ -30,15 +30,18 @@ def unpacked(data: bytes) -> Edit:
 
 def pieces(update: Update) -> Iterator[Update]:
     """``update`` in parts that gossip can carry, in the same order."""
-    piece, size = list[Insertion](), 0
+    piece = list[Insertion]()
+    size = 0
     for one in (part for whole in update.insertions for part in _parts(whole)):
         piece.append(one)
         words = one.content if isinstance(one.content, str | None) else one.content.text
         size += len(words or "") + len(one.key or "") + 40
         if size >= PIECE:
             yield Update(tuple(piece))
-            piece, size = [], 0
-    deletions, most = update.deletions, PIECE // 8
+            piece = []
+            size = 0
+    deletions = update.deletions
+    most = PIECE // 8
     if piece or deletions:
         yield Update(tuple(piece), deletions[:most])
     for start in range(most, len(deletions), most):
@@ -49,11 +52,13 @@ def _parts(one: Insertion) -> Iterator[Insertion]:
     if not isinstance(one.content, str):
         yield one
         return
-    clock, left = one.clock, one.left
+    clock = one.clock
+    left = one.left
     for start in range(0, len(one.content), PIECE):
         text = one.content[start : start + PIECE]
         yield (part := replace(one, clock=clock, length=units(text), content=text, left=left))
-        clock, left = part.end, (one.client, part.end - 1)
+        clock = part.end
+        left = (one.client, part.end - 1)
 
 
 class Eraser:

@@ -62,7 +62,8 @@ class Editor:
         self._rights = rights
         self._out: asyncio.Queue[bytes] = asyncio.Queue()
         self._unsent = 0
-        self._slow, self._unsettled = asyncio.Event(), asyncio.Event()
+        self._slow = asyncio.Event()
+        self._unsettled = asyncio.Event()
         self._unknown: set[int] = set()
         self._early: dict[int, int] | None = None
         self._cursors: dict[int, Cursor] = {}
@@ -121,7 +122,8 @@ class Editor:
         name = self._rights.name
         if self._room.ended.is_set():
             return
-        document, now = self._room.document, max(self._sessions.now(), wall_clock())
+        document = self._room.document
+        now = max(self._sessions.now(), wall_clock())
         document = document.for_check() if large else document
         judge = partial(check, update, document, name, self._own(session), now)
         checked = await asyncio.to_thread(judge) if large else judge()
@@ -149,7 +151,8 @@ class Editor:
         session, barred = await self._admit([one[0] for one in cursors])
         if barred:
             return
-        own, unknown = self._own(session), unowned([one[0] for one in cursors], session)
+        own = self._own(session)
+        unknown = unowned([one[0] for one in cursors], session)
         for cursor in cursors:
             if cursor[0] in unknown:
                 self._held[cursor[0]] = cursor
@@ -239,7 +242,9 @@ def _cursors(reader: Reader, name: str) -> list[Cursor]:
     """Each state gets ``by``, the agent's name."""
     found = []
     for _ in range(min(reader.number(), MOST_EDITORS)):
-        client, counter, text = reader.number(), reader.number(), reader.string()
+        client = reader.number()
+        counter = reader.number()
+        text = reader.string()
         try:
             state = json.loads(text)
             size = len(json.dumps(state and state | {"by": ""}, allow_nan=False))

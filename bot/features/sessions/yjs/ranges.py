@@ -31,13 +31,15 @@ class Ranges:
     def add(self, client: int, start: int, end: int) -> None:
         if start < end:
             edges = self._edges.setdefault(client, [])
-            first, last = bisect_left(edges, start), bisect_right(edges, end)
+            first = bisect_left(edges, start)
+            last = bisect_right(edges, end)
             edges[first:last] = ([] if first % 2 else [start]) + ([] if last % 2 else [end])
 
     def split(self, client: int, start: int, end: int) -> Iterator[tuple[int, int, bool]]:
         """The parts of a range, each with whether it is in this set."""
         edges = self._edges.get(client, [])
-        first, last = bisect_right(edges, start), bisect_left(edges, end)
+        first = bisect_right(edges, start)
+        last = bisect_left(edges, end)
         for nth, (begin, stop) in enumerate(pairwise((start, *edges[first:last], end)), first):
             if begin < stop:
                 yield begin, stop, nth % 2 == 1

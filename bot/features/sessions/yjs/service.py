@@ -137,7 +137,8 @@ class Sessions:
         """Returns when it is on this replica's disk. Raises UserMistake if the session is full."""
         document = (await self.documents.room(name)).document
         client = RESERVED[1 + self._number(name) % (len(RESERVED) - 1)]
-        clock, at = document.clocks.get(client, 0), self.now()
+        clock = document.clocks.get(client, 0)
+        at = self.now()
         if kind in TASK_KINDS:  # it replaces what is known, even from a clock that is ahead
             later = (one for one in document.notes if one.at >= at and one.kind in TASK_KINDS)
             times = (one.at + 1 for one in later if task_name(one.text) == task_name(text))

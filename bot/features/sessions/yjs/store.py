@@ -80,7 +80,8 @@ class Store:
 
     async def rewrite(self, session: str, change: Callable[[bytes], bytes]) -> None:
         async for origin, start, edits in self.pages(session):
-            changed, self._unwiped = [*map(change, edits)], True
+            changed = [*map(change, edits)]
+            self._unwiped = True
             with self._db.transaction():
                 for nth, (old, new) in enumerate(zip(edits, changed, strict=True), start):
                     if old != new:

@@ -13,14 +13,20 @@ from bot.frozen import dataclass, replace
 from bot.record.session import Note, NoteKind
 from bot.vocabulary import Instant
 
-NOTES, PAD = "notes", "pad"
+NOTES = "notes"
+PAD = "pad"
 MOST_PARTS = 200_000
 """The most insertions and deletions in one update."""
 SHAPE = "a session has the Y.Map `notes` and the Y.Text `pad`, without formats or nested types"
 NOTE_SHAPE = f"a note is {{by, kind, text, at: Date.now()}}; kind is one of {', '.join(NoteKind)}"
 UNCHANGED = "a note cannot be changed or deleted: add one with a new key, or erase it with ecos"
-_DELETED, _TEXT, _VALUE, _GAP = 1, 4, 8, 10
-_LEFT, _RIGHT, _KEYED = 128, 64, 32
+_DELETED = 1
+_TEXT = 4
+_VALUE = 8
+_GAP = 10
+_LEFT = 128
+_RIGHT = 64
+_KEYED = 32
 
 Id = tuple[int, int]
 """A client, and one value of its clock. The clock counts the notes and the UTF-16 units that the client inserted."""
@@ -86,7 +92,8 @@ def units(text: str) -> int:
 
 def decode(data: bytes) -> Update:
     """Raises UserMistake."""
-    reader, left = Reader(data), MOST_PARTS
+    reader = Reader(data)
+    left = MOST_PARTS
 
     def times() -> range:
         nonlocal left
@@ -106,7 +113,8 @@ def decode(data: bytes) -> Update:
 
 
 def _of_client(reader: Reader, times: range) -> Iterator[Insertion]:
-    client, clock = reader.number(), reader.number()
+    client = reader.number()
+    clock = reader.number()
     for _ in times:
         if (flags := reader.byte()) == _GAP:
             clock += reader.number()
@@ -119,7 +127,8 @@ def _of_client(reader: Reader, times: range) -> Iterator[Insertion]:
 
 
 def _insertion(reader: Reader, flags: int, client: int, clock: int) -> Insertion:
-    sort, keyed = flags & 31, flags & _KEYED
+    sort = flags & 31
+    keyed = flags & _KEYED
     if sort not in (_DELETED, _VALUE if keyed else _TEXT):
         raise UserMistake(SHAPE)
     left = (reader.number(), reader.number()) if flags & _LEFT else None
@@ -159,7 +168,8 @@ _KINDS = {one.value: one for one in NoteKind}
 
 def encode(update: Update) -> bytes:
     """The insertions of each client must follow one another without a gap."""
-    inserted, deleted = defaultdict(list), defaultdict(list)
+    inserted = defaultdict(list)
+    deleted = defaultdict(list)
     for one in update.insertions:
         inserted[one.client].append(one)
     for client, start, end in sorted(update.deletions):
@@ -177,11 +187,14 @@ def _encoded(one: Insertion) -> bytes:
     match one.content:
         case Note(at, _, by, kind, text):
             fields = ("by", STRING, by, "kind", STRING, kind, "text", STRING, text, "at", DOUBLE)
-            sort, content = _VALUE, pack(1, OBJECT, 4, *fields) + struct.pack(">d", at)
+            sort = _VALUE
+            content = pack(1, OBJECT, 4, *fields) + struct.pack(">d", at)
         case str(text):
-            sort, content = _TEXT, pack(text)
+            sort = _TEXT
+            content = pack(text)
         case _:
-            sort, content = _DELETED, pack(one.length)
+            sort = _DELETED
+            content = pack(one.length)
     if one.key is not None:
         return pack(sort | _KEYED, 1, NOTES, one.key) + content
     flags = sort | (_LEFT if one.left else 0) | (_RIGHT if one.right else 0)

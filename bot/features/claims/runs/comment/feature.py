@@ -67,7 +67,8 @@ def _row(attempt: Attempt, audience: Audience) -> Markdown:
 def _due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
     """A sweep leaves the comments of closed issues as they are, unless they must go: there may be thousands."""
     state = changes.after
-    runs, items = AGENT_RUNS.of(state), {*AGENT_RUNS.changed(changes.before, state)}
+    runs = AGENT_RUNS.of(state)
+    items = {*AGENT_RUNS.changed(changes.before, state)}
     for item in changes.again:
         goes = (item, RUN_COMMENT) in state.own and not adopted(item.repo, state)
         if goes or (item in runs and state_of(state, item) is ItemState.OPEN):
@@ -82,8 +83,10 @@ def _worded(task: Task, action: Refresh, audience: Audience) -> Task:
 
 def _rested(action: Refresh, context: Context) -> Instant:
     """Waits while the next change may be near, so that both are written together."""
-    state, gap = context.state, context.limits.roll_up_gap
-    run, own = AGENT_RUNS.of(state).get(action.item), state.own.get((action.item, RUN_COMMENT))
+    state = context.state
+    gap = context.limits.roll_up_gap
+    run = AGENT_RUNS.of(state).get(action.item)
+    own = state.own.get((action.item, RUN_COMMENT))
     waits: list[tuple[Instant, int]] = [(own.at, gap)] if own else []
     if run and run.attempts and adopted(action.item.repo, state):
         last = run.attempts[-1]

@@ -71,7 +71,9 @@ class Choice:
         self, caller: Caller, asked: types.Next, backlog: Backlog, *, is_preview: bool = False
     ) -> None:
         self.outsiders = dict[RepoId, Actor]()
-        self._caller, self._runner, self._backlog = caller, asked.runner, backlog
+        self._caller = caller
+        self._runner = asked.runner
+        self._backlog = backlog
         self._state = caller.state
         self._can_join = asked.can_join or is_preview
         self._running = {booking.item for booking in bookings(self._state)}
@@ -131,7 +133,8 @@ class Choice:
 
     def _must_tests_wait(self, item: IssueId, plan: IssueId) -> bool:
         """Whether the repair of ``item`` is only for new tests, and more commits are about to come."""
-        state, pull = self._state, repairable(self._caller, item)
+        state = self._state
+        pull = repairable(self._caller, item)
         if pull is None or flaws(pull, state) != [Flaw.DEPENDENCY_CHANGED]:
             return False
         graph = map_needed_repositories(plan, state)
@@ -153,7 +156,8 @@ class Choice:
 
     def why_not(self, item: IssueId) -> str | None:
         """At a limit this is asked of each ready issue, so the limits come first, and once for each repository."""
-        state, turn = self._state, item in self._repairs
+        state = self._state
+        turn = item in self._repairs
         plan = self.joint.find_plan(item)
         if plan and not self._can_join:
             return "joint"
@@ -194,7 +198,8 @@ class Choice:
 
     def why_nothing(self) -> tuple[str, str]:
         """The reason and the message."""
-        caller, backlog = self._caller, self._backlog
+        caller = self._caller
+        backlog = self._backlog
         if obstacle := self.budget.obstacle(self._runner):
             return obstacle.value, _explained(obstacle, self.budget, self._retry({None}))
         found = backlog.sorted(caller, self.plan, self._wanted)
@@ -229,7 +234,8 @@ class Choice:
 
 def _closed(budget: Budget) -> int:
     """A pull request that ecos has not seen yet is open while its issue is claimed."""
-    state, still_open = budget.state, set[IssueId]()
+    state = budget.state
+    still_open = set[IssueId]()
     for item, run in AGENT_RUNS.of(state).items():
         if run.pull and run.attempts[-1].profile == budget.profile:
             pull = state.items.get(run.pull)
@@ -239,7 +245,8 @@ def _closed(budget: Budget) -> int:
 
 
 def _explained(obstacle: Obstacle, budget: Budget, retry: str) -> str:
-    name, pause = budget.profile, budget.pause
+    name = budget.profile
+    pause = budget.pause
     if obstacle is not Obstacle.PAUSED:
         pause = None
     if pause and pause.cause and pause.until:

@@ -63,8 +63,10 @@ COST_STEPS = 20
 
 class RunService:
     def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants, group: Group) -> None:
-        self._calls, self._starter = calls, Starter(calls, tools.backlog, tokens)
-        self._context, self._stale = tools.context, tools.backlog.stale
+        self._calls = calls
+        self._starter = Starter(calls, tools.backlog, tokens)
+        self._context = tools.context
+        self._stale = tools.backlog.stale
         self.folded = self._starter.conflicts.folded
         self.reports = Reports()
         self._report = group.at_all("runs.report", Report, self.reports.put)
@@ -135,8 +137,10 @@ class RunService:
         return await list_siblings(await _suppose_agent(caller, asked.profile), asked)
 
     async def beat(self, caller: Caller, asked: types.Beat) -> types.BeatResult:
-        caller, token = await _agent(caller, asked.profile), Index(asked.token)
-        profile, time = caller.holder.agent, round(asked.seconds * 1000)
+        caller = await _agent(caller, asked.profile)
+        token = Index(asked.token)
+        profile = caller.holder.agent
+        time = round(asked.seconds * 1000)
         if booking := booking_of(profile, token, caller.state):
             call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
             new = rules.reported(call, booking, caller.state, caller.ports.now())
@@ -168,14 +172,16 @@ class RunService:
         overtaken = overtaken or _stop_for_merge(caller, booking)
         stop, message = _interruption(caller, booking) or overtaken or changed or (None, "")
         if stop is None and 0 in (seconds, dollars):
-            stop, message = Ending.LIMIT, f"its {'time' if seconds == 0 else 'money'} is used up"
+            stop = Ending.LIMIT
+            message = f"its {'time' if seconds == 0 else 'money'} is used up"
         if (
             staleness
             and staleness.is_lasting
             and asked.text_digest
             and stop in (None, Ending.LIMIT)
         ):
-            stop, message = Ending.PUSH_FAILED, staleness.message.rstrip(".")
+            stop = Ending.PUSH_FAILED
+            message = staleness.message.rstrip(".")
         return types.BeatResult(
             slots=slots,
             stop=stop,
@@ -187,7 +193,8 @@ class RunService:
 
     async def _overtaken(self, caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
         """Somebody else has opened a pull request for the issue meanwhile."""
-        item, pull = booking.item, deciding_pull(booking.item, caller.state)
+        item = booking.item
+        pull = deciding_pull(booking.item, caller.state)
         if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
             return None
         if caller.work().status(item) is not Status.IN_REVIEW:  # an outsider's that is idle
@@ -201,7 +208,8 @@ class RunService:
         return None
 
     async def end(self, caller: Caller, asked: types.End) -> types.EndResult:
-        caller, ending = await _agent(caller, asked.profile), asked.ending
+        caller = await _agent(caller, asked.profile)
+        ending = asked.ending
         if (ending is Ending.PULL_REQUEST) and asked.pull_request is None:
             raise UserMistake("nothing was done: give the number of the pull request")
         profile = caller.holder.agent
@@ -274,7 +282,8 @@ class RunService:
 
     async def _charge_late(self, caller: Caller, asked: types.End) -> None:
         """A runner that was taken to be gone may come back, as a laptop does after sleep."""
-        profile, token = caller.holder.agent, Index(asked.token)
+        profile = caller.holder.agent
+        token = Index(asked.token)
         runs = AGENT_RUNS.of(caller.state).items()
         if item := next((item for item, run in runs if attempt_in(run, profile, token)), None):
             call = EndCalled(item, profile, token, asked.ending, cost=cost_of(asked.dollars))
@@ -337,7 +346,8 @@ async def _suppose_agent(caller: Caller, profile: str) -> Caller:
 
 def _child(caller: Caller, job: types.Job) -> Caller:
     """As with the token for the job's issue. The agent need not be registered yet."""
-    item, state = caller.item(job.item), caller.state
+    item = caller.item(job.item)
+    state = caller.state
     sees = frozenset(repo for repo in caller.sees if may_know(state, repo, item.repo))
     grant = Grant(caller.holder.agent, agent=True, only=item)
     return replace_fields(caller, grant=grant, sees=sees, works=caller.works & sees)
@@ -356,14 +366,16 @@ def _is_news(old: Booking, new: Booking) -> bool:
 
 def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
     """Why the attempt cannot go on, through no failure of its agent."""
-    item, state = booking.item, caller.state
+    item = booking.item
+    state = caller.state
     if stands_back(state):
         return Ending.STOPPED, "another installation of ecos goes on"
     if item.repo not in caller.works or not is_workable(item, state):
         return Ending.STOPPED, "the issue is closed or gone"
     if need_of(item, state) is Need.STOPPED:
         return Ending.STOPPED, "a person stopped it"
-    questions, work = QUESTIONS.of(state).get(item), caller.work()
+    questions = QUESTIONS.of(state).get(item)
+    work = caller.work()
     if questions and not questions[-1].settled:
         return Ending.ASKED, "it asked a person"
     if work.status(item) is Status.ON_HOLD:

@@ -83,7 +83,8 @@ class IssueChanges:
         An agent goes on after an edit with rights. Most report their cost only at the end, so that stopping them
         would use up the issue's money.
         """
-        item, state = booking.item, caller.state
+        item = booking.item
+        state = caller.state
         if item not in state.items or (deciding_pull(item, state) and not booking.turn):
             return None  # Nothing is left to hold back.
         if lacks_label(item, state) and not is_requested(item, caller.holder.agent, state):

@@ -64,7 +64,8 @@ def suppose_choice(caller: Caller, asked: types.Next) -> State:
 
 def describe_joint(caller: Caller, issue: IssueId, plan: IssueId) -> types.Joint:
     """Describe the run of ``plan`` with what the readers of ``issue`` may know."""
-    branch, known = name_joint_branch(plan), caller.state.items.get(plan)
+    branch = name_joint_branch(plan)
+    known = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_know(caller.state, plan.repo, issue.repo)
     if known is None or not is_shown:
         return types.Joint(branch=branch)

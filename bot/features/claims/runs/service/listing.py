@@ -34,7 +34,8 @@ _NEAREST_ENDINGS = {
 
 def listing(caller: Caller, asked: types.List, declared: Mapping[str, Settings]) -> types.Listing:
     """An agent sees its own profile and runs. An issue that was stopped before any attempt is of no profile."""
-    state, known = caller.state, AGENT_RUNS.of(caller.state)
+    state = caller.state
+    known = AGENT_RUNS.of(caller.state)
     names = (
         sorted({*ACCOUNTS.of(state), *declared})
         if caller.grant == OPERATOR
@@ -60,7 +61,8 @@ def _has_ended(caller: Caller, name: str) -> bool:
 
 def profile_row(caller: Caller, name: str, declared: Settings | None) -> types.ProfileRow:
     budget = budget_of(name, caller.state, caller.ports.now(), declared)
-    pause, running = budget.pause, budget.account.running
+    pause = budget.pause
+    running = budget.account.running
     today = used_today(budget.account, budget.now)
     return types.ProfileRow(
         name=name,
@@ -75,7 +77,8 @@ def profile_row(caller: Caller, name: str, declared: Settings | None) -> types.P
 
 
 def _run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
-    last, need = run.attempts[-1] if run.attempts else None, need_of(item, caller.state)
+    last = run.attempts[-1] if run.attempts else None
+    need = need_of(item, caller.state)
     booking = booking_of(last.profile, last.token, caller.state) if last else None
     total = run.total + booking.use if booking else run.total
     shown = run.pull if run.pull and run.pull.repo in caller.sees else None

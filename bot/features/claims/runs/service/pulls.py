@@ -14,7 +14,8 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.repairs import REPAIRS, causes, issue_of, repair_of
 from bot.vocabulary import Duration, Instant, IssueId, ItemState, RepoId
 
-FIRST_LOOK, LAST_LOOK = Duration(2_000), Duration(600_000)
+FIRST_LOOK = Duration(2_000)
+LAST_LOOK = Duration(600_000)
 """The wait before GitHub is asked again. It doubles while GitHub has no answer yet, and is the longest once it has."""
 AWAITED_LOOKS = 4
 """For so many looks, ``--once`` waits for the answer."""
@@ -60,7 +61,9 @@ class Conflicts:
 
     async def look(self, caller: Caller) -> None:
         """Logs the new conflicts of the caller's pull requests."""
-        state, now, due = caller.state, caller.ports.now(), []
+        state = caller.state
+        now = caller.ports.now()
+        due = []
         self._looks = {
             pull: look
             for pull, look in self._looks.items()

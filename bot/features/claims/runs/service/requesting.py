@@ -86,7 +86,8 @@ async def request_run(
 
 def check_together(caller: Caller, plan: IssueId) -> None:
     """Raise UserMistake unless the issues of ``plan`` can run together."""
-    work, name = caller.work(), caller.name(plan)
+    work = caller.work()
+    name = caller.name(plan)
     if not is_workable(plan, caller.state) or not is_plan(plan, work):
         raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
     plans = map_joint_plans(work)

@@ -72,7 +72,9 @@ class Starter:
     """Its callers are slots: instances of the profile's agent."""
 
     def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
-        self._calls, self._backlog, self._tokens = calls, backlog, tokens
+        self._calls = calls
+        self._backlog = backlog
+        self._tokens = tokens
         self.conflicts = Conflicts(calls)
         self.issue_changes = IssueChanges()
         self._starting = Counter[str]()
@@ -107,13 +109,16 @@ class Starter:
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
         """Each look has the caller's present rights."""
-        waiting, clock = self._backlog.waiting, asyncio.get_running_loop().time
-        end, token = clock() + asked.wait, self._tokens.named(caller.grant.name)
+        waiting = self._backlog.waiting
+        clock = asyncio.get_running_loop().time
+        end = clock() + asked.wait
+        token = self._tokens.named(caller.grant.name)
         if asked.limits.slots != 0:
             self.declared[caller.holder.agent] = settings_of(asked.limits)
         with waiting.joined(caller.holder.agent) as turn:
             while not waiting.closed:
-                rung, job = turn.rung, None
+                rung = turn.rung
+                job = None
                 is_last_look = clock() >= end
                 # Before the look, since ecos may catch up just after it.
                 staleness = self.find_staleness(caller, asked) if is_last_look else None
@@ -148,11 +153,13 @@ class Starter:
     async def _result(
         self, caller: Caller, asked: types.Next, job: types.Job | None, staleness: Staleness | None
     ) -> types.NextResult:
-        slots, profile = self._slots(caller, asked), caller.holder.agent
+        slots = self._slots(caller, asked)
+        profile = caller.holder.agent
         if job is not None:
             waiting = _list_waiting_repositories(caller, asked.runner)
             return types.NextResult(slots=slots, job=job, waiting=waiting, takes_can_join=True)
-        reason, message = "no-slot", f"{profile} has {slots} slots."
+        reason = "no-slot"
+        message = f"{profile} has {slots} slots."
         if self._may_start(caller, asked):
             reason, message = await self._why_nothing(caller, asked)
         busy = account_of(profile, caller.state).running or self._starting[profile]
@@ -178,7 +185,8 @@ class Starter:
         )
 
     def _passed_over(self, caller: Caller) -> dict[IssueId, str]:
-        now, own = caller.ports.now(), caller.holder.agent
+        now = caller.ports.now()
+        own = caller.holder.agent
         self._unshown = {key: entry for key, entry in self._unshown.items() if now < entry[0]}
         return {item: why for (name, item), (_, why) in self._unshown.items() if name == own}
 
@@ -212,7 +220,9 @@ class Starter:
         """
         if (booking := self._booking(caller)) is None:
             return None
-        item, profile, now = booking.item, caller.holder.agent, caller.ports.now()
+        item = booking.item
+        profile = caller.holder.agent
+        now = caller.ports.now()
         pull = deciding_pull(item, caller.state)
         held = claim_of(booking, caller.state) and item.repo in caller.works
         held = held and not stands_back(caller.state)
@@ -220,7 +230,8 @@ class Starter:
             branch = await branch_of(caller, pull.id) if pull else None
             job = await self._describe_job(caller, item, pull.id if pull else None, branch)
             if booking.turn or pull is None or is_runners(job.branch or "", item, caller.state):
-                secret, time = new_token(), time_until_lost(booking, now)
+                secret = new_token()
+                time = time_until_lost(booking, now)
                 await self._calls.decide(
                     BeatCalled(item, profile, booking.token, time, None, digest_of(secret))
                 )
@@ -260,7 +271,8 @@ class Starter:
         """What the state refuses already is not logged."""
         if not await self._vouched(caller, item):
             return None
-        pull, secret = repairable(caller, item), new_token()
+        pull = repairable(caller, item)
+        secret = new_token()
         job = await self._offered(caller, item, pull)  # first, so that GitHub delays no token
         if job is None or self._backlog.stale.is_stale(item, caller.work()):
             return None
@@ -283,10 +295,8 @@ class Starter:
         *,
         is_preview: bool = False,
     ) -> tuple[StartCalled, tuple[Text, ...]]:
-        choice, lasting = (
-            self._choice(caller, asked, is_preview=is_preview),
-            Duration(asked.lasting * 1000),
-        )
+        choice = self._choice(caller, asked, is_preview=is_preview)
+        lasting = Duration(asked.lasting * 1000)
         run = prepare_run(item, pull, caller.state, caller.ports.now())
         need = choice.budget.need(run, turn=pull is not None)
         texts = question_for(self._calls, caller, item, need)
@@ -303,7 +313,9 @@ class Starter:
     ) -> types.Job:
         """The job without what the log decides. A waived dependency is left out: it would hold the pull request."""
         row = await caller.titled(item)
-        work, state, name = caller.work(), caller.state, str(caller.name(item))
+        work = caller.work()
+        state = caller.state
+        name = str(caller.name(item))
         unmerged = [
             issue
             for issue in list_basis(item, work)
@@ -345,7 +357,9 @@ class Starter:
         """Each start is decided on a copy of the state, so that the next one sees its use of the limits."""
         if asked.plan and asked.together:
             check_together(caller, caller.item(asked.plan))
-        state, now, jobs = suppose_choice(caller, asked), caller.ports.now(), list[types.Job]()
+        state = suppose_choice(caller, asked)
+        now = caller.ports.now()
+        jobs = list[types.Job]()
         tried = self._list_postponed(caller)
         while len(jobs) < self._slots(caller, asked):
             item = self._choice(caller, asked, is_preview=True).best(tried)
@@ -382,7 +396,8 @@ def _decide_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact
 
 
 def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.WaitingRepository, ...]:
-    state, now = caller.state, caller.ports.now()
+    state = caller.state
+    now = caller.ports.now()
     return tuple(
         types.WaitingRepository(
             name=str(state.repositories[backoff.repo].snapshot.name),

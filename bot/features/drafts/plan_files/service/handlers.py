@@ -30,7 +30,8 @@ async def write_confirmed(calls: Calls, caller: Caller, confirmed: FileConfirmed
 
 
 async def _read(caller: Caller, named: FileNamed) -> PlanFile:
-    access, state = caller.access, caller.state
+    access = caller.access
+    state = caller.state
     require_writer(state)
     target = await access.repository(caller.grant, named.repository or named.home or "")
     if named.local is not None:
@@ -54,7 +55,8 @@ def _identify_local(
 
 
 def _describe(caller: Caller, file: PlanFile) -> Preview:
-    state, plan = caller.state, file.plan
+    state = caller.state
+    plan = file.plan
     issue = find_master_issue(file, state, caller.words)
     is_changed = issue is None or issue.mark.version != plan.version
     if issue is not None and is_changed:

@@ -21,7 +21,8 @@ async def read_plan_file(
     github: GitHub, home: Repository, path: str, target: RepoId, *, has_ref: bool = False
 ) -> PlanFile:
     """``has_ref``: ``path`` begins with a branch, tag or commit. Raises UserMistake or Outage."""
-    name, installation = home.snapshot.name, home.installation
+    name = home.snapshot.name
+    installation = home.installation
     if installation is None:
         raise FileRefused(path, Reason.NOT_FOUND, f"ecos is not installed in {name}")
     if {"", ".", ".."}.intersection(path.split("/")):

@@ -117,13 +117,15 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     """Open the issue, and read it at once: a poll may take a minute to bring it."""
     filed = (await _submit(calls, by, file, None)).details.get(IssueFiled)
     assert filed is not None, "a new issue has a number"
-    item, home = IssueId(file.target, filed.number), calls.replica.state.repositories[file.target]
+    item = IssueId(file.target, filed.number)
+    home = calls.replica.state.repositories[file.target]
     assert home.installation is not None, "ecos has just written there"
     call = reader.item_call(home.installation, IssueRef(home.snapshot.name, item.number))
     found = reader.read_item(await calls.ports.github.send(call))
     if found is None or item in calls.replica.state.items:
         return
-    title, body = calls.text(found.title, item), calls.text(found.body or "", item)
+    title = calls.text(found.title, item)
+    body = calls.text(found.body or "", item)
     written = ItemWritten(
         Source(AGAIN, home.installation, home.snapshot, found.author),
         found.snapshot(item.repo, title.id, body.id),
@@ -146,7 +148,8 @@ async def _submit(calls: Calls, by: Actor, file: PlanFile, issue: MasterIssue | 
             "its issue would get too long. Shorten what was added there",
         )
     item = issue.item if issue else IssueId(file.target, 0)
-    title, body = calls.text(file.plan.title, item), calls.text(description, item)
+    title = calls.text(file.plan.title, item)
+    body = calls.text(description, item)
     request = PlanFileRead(item, by, title.id, body.id, issue.body_id if issue else None)
     cause, refusals = await calls.decide(request, title, body)
     if refusals:

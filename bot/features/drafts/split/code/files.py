@@ -16,9 +16,11 @@ from bot.vocabulary import InstallationId, RepoId, RepoName
 
 LARGEST_FILE = 500_000
 """In bytes."""
-BATCH_FILES, BATCH_BYTES = 100, 600_000
+BATCH_FILES = 100
+BATCH_BYTES = 600_000
 """The most that one request fetches for a search."""
-SEARCH_REQUESTS, SPLIT_REQUESTS = 15, 40
+SEARCH_REQUESTS = 15
+SPLIT_REQUESTS = 40
 """Such requests in one search, and in all searches of a split."""
 
 
@@ -90,7 +92,8 @@ def _divide(paths: Iterable[str], sizes: Mapping[str, int]) -> Iterator[list[str
     for path in paths:
         if batch and (len(batch) == BATCH_FILES or size + sizes[path] > BATCH_BYTES):
             yield batch
-            batch, size = [], 0
+            batch = []
+            size = 0
         batch.append(path)
         size += sizes[path]
     if batch:

@@ -110,7 +110,8 @@ class CodeTools:
 
         Unless it ``knows_all`` that the crew saw, no text may go where less code may be seen than at the plan.
         """
-        state, plan = self._context.state, self._plan.repo
+        state = self._context.state
+        plan = self._plan.repo
         seen = [(repo, tuple(texts)) for repo, texts in self.seen.items()]
         for issue in brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ():
             # A wish may move an issue, with the code that an earlier run has put into it.
@@ -191,9 +192,11 @@ class CodeTools:
         return {"words": asked.words, "in": folder, **found, **_note_gaps(checkout, paths)}
 
     async def _read_file(self, checkout: Checkout, asked: FileQuestion) -> Answer:
-        path, first = _clean_path(asked.path), 1
+        path = _clean_path(asked.path)
+        first = 1
         if path not in checkout.tree.sizes and (line := _LINE.search(path)):
-            path, first = path[: line.start()], int(line[1])
+            path = path[: line.start()]
+            first = int(line[1])
         if path not in checkout.tree.sizes:
             return {**_NO_PATH}
         text = await self._files.fetch_text(checkout, path)

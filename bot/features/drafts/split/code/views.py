@@ -8,11 +8,16 @@ from dataclasses import dataclass
 from bot.text.credential_files import screen_file
 from bot.text.hidden import without_invisible
 
-LIST_LIMIT, SEARCH_LIMIT, TEXT_LIMIT, OUTLINE_LIMIT = 4_000, 3_000, 8_000, 1_000
+LIST_LIMIT = 4_000
+SEARCH_LIMIT = 3_000
+TEXT_LIMIT = 8_000
+OUTLINE_LIMIT = 1_000
 """Code points of a list of files, of the lines that a search finds, of a file's text, and of what follows it."""
 LINE_LIMIT = 160
 """Code points of a line that a search finds."""
-LINES_A_FILE, MOST_FILES, MOST_NAMES = 3, 30, 10
+LINES_A_FILE = 3
+MOST_FILES = 30
+MOST_NAMES = 10
 """Of a search: the lines that it shows of a file, the files that it screens, and those that it finds by name."""
 LARGEST_SEARCHED = 200_000
 """In bytes."""

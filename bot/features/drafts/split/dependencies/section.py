@@ -38,7 +38,8 @@ def add_dependencies(
     made: Made, verified: Verified | None, draft: Draft, audience: Audience
 ) -> Made:
     """Return the proposal with as many missing dependencies as fit. ``verified``: a model's answer."""
-    say, check = TEXTS[audience.language], DependencyCheck(draft.item, audience)
+    say = TEXTS[audience.language]
+    check = DependencyCheck(draft.item, audience)
     is_models = verified is not None and made.engine is Engine.CREW
     reasons = _accept_missing(
         check, draft.item, verified.dependencies if verified and is_models else (), audience
@@ -73,7 +74,8 @@ def _accept_missing(
     audience: Audience,
 ) -> dict[Link, str]:
     """Give ``check`` the plan's own order, and then what a model proposed. Return the reason for each link."""
-    say, reasons = TEXTS[audience.language], dict[Link, str]()
+    say = TEXTS[audience.language]
+    reasons = dict[Link, str]()
     for link, words in check.list_ordered():
         check.accept(link)
         source = audience.words(words.text) or ""
