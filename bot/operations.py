@@ -50,13 +50,28 @@ RETRY_JOB = Operation("jobs.retry", JobId, Nothing, lambda bot: _messaging(bot).
 DROP_JOB = Operation("jobs.drop", JobId, Nothing, lambda bot: _messaging(bot).drop)
 
 QUEUES = Operation(
-    "worker.queues", Nothing, list[str], lambda bot: _messaging(bot).queues, READS, Right.WORKER
+    name="worker.queues",
+    params=Nothing,
+    result=list[str],
+    handler=lambda bot: _messaging(bot).queues,
+    effect=READS,
+    right=Right.WORKER,
 )
 TAKE_JOB = Operation(
-    "worker.claim", types.TakeJob, Claimed, lambda bot: _messaging(bot).take, CHANGES, Right.WORKER
+    name="worker.claim",
+    params=types.TakeJob,
+    result=Claimed,
+    handler=lambda bot: _messaging(bot).take,
+    effect=CHANGES,
+    right=Right.WORKER,
 )
 REPORT_JOB = Operation(
-    "worker.report", Reported, GO_ON, lambda bot: _messaging(bot).report, IDEMPOTENT, Right.WORKER
+    name="worker.report",
+    params=Reported,
+    result=GO_ON,
+    handler=lambda bot: _messaging(bot).report,
+    effect=IDEMPOTENT,
+    right=Right.WORKER,
 )
 
 ACTS: dict[str, Operation[Any, Any]] = {

@@ -180,11 +180,25 @@ def claims_of(agent: str, state: State, instance: str | None = None) -> dict[Iss
 async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
     """Raises UserMistake for an agent that is unknown or not confirmed, and Outage."""
     if grant.queues:  # a worker
-        return Caller(grant, Holder(), frozenset(), frozenset(), access, ports)
+        return Caller(
+            grant=grant,
+            holder=Holder(),
+            sees=frozenset(),
+            works=frozenset(),
+            access=access,
+            ports=ports,
+        )
     state = access.state()
     repos = [repo for repo, one in state.repositories.items() if not state.is_cut_off(one)]
     if grant == OPERATOR:
-        return Caller(grant, TERMINAL, frozenset(repos), frozenset(repos), access, ports)
+        return Caller(
+            grant=grant,
+            holder=TERMINAL,
+            sees=frozenset(repos),
+            works=frozenset(repos),
+            access=access,
+            ports=ports,
+        )
     agent, user = access.agent(grant)
     roles = await access.roles(grant, repos)
     sees, works = (
@@ -192,4 +206,4 @@ async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
         for needed in (Permission.READ, Permission.TRIAGE)
     )
     holder = Holder(agent.name, user.login if user else agent.bot or "", instance=grant.instance)
-    return Caller(grant, holder, sees, works, access, ports)
+    return Caller(grant=grant, holder=holder, sees=sees, works=works, access=access, ports=ports)

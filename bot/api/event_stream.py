@@ -116,7 +116,14 @@ class Stream:
         )
         format_ = format_named(query.get("format", "cloudevents"))
         repositories = frozenset([await self._access.repository(grant, one) for one in names])
-        reader = Reader(self._feed, self._access, grant, types_named(types), repositories, holder)
+        reader = Reader(
+            feed=self._feed,
+            access=self._access,
+            grant=grant,
+            types=types_named(types),
+            repositories=repositories,
+            holder=holder,
+        )
         cursor = request.headers.get("last-event-id") or query.get("after") or BEGINNING
         follows = follow == "true" and request.method != "HEAD"
         return _Asked(request, reader, await reader.seek(cursor), format_, follows)

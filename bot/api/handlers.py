@@ -80,7 +80,14 @@ class MessagingHandlers:
             raise UserMistake("--stream needs Redis: set ECOS_REDIS_URL and restart ecos")
         user = await access.user(row.user) if row.user else None
         repo = await access.repository(OPERATOR, row.repository) if row.repository else None
-        grant = Grant(row.name, row.everything, user, repo, row.queues, row.stream)
+        grant = Grant(
+            name=row.name,
+            everything=row.everything,
+            user=user,
+            repository=repo,
+            queues=row.queues,
+            stream=row.stream,
+        )
         if grant.stream:
             check_name(grant.name)
             await messaging.unpublish(grant.name)  # an earlier token may have seen more
@@ -96,7 +103,13 @@ class MessagingHandlers:
             home = self.messaging.feed.state().repositories.get(grant.repository)
             repository = str(home.snapshot.name) if home else "(removed)"
         return TokenRow(
-            grant.name, grant.everything, user, repository, grant.queues, grant.stream, grant.agent
+            name=grant.name,
+            everything=grant.everything,
+            user=user,
+            repository=repository,
+            queues=grant.queues,
+            stream=grant.stream,
+            agent=grant.agent,
         )
 
     async def revoke(self, _: Caller, named: Named) -> Nothing:

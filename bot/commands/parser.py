@@ -138,7 +138,14 @@ def _command(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command |
     if row is None:
         near = _meant(first.text, grammar)
         return _mistake(MistakeKind.UNKNOWN_COMMAND, first.start, first.end, near)
-    filling = Filling(row.name, frozenset(row.slots), spellings(), grammar, rest, line)
+    filling = Filling(
+        command=row.name,
+        slots=frozenset(row.slots),
+        topics=spellings(),
+        grammar=grammar,
+        words=rest,
+        line=line,
+    )
     command: Command
     try:
         if row.read is not None:

@@ -89,7 +89,13 @@ def read_dashboard(text: Mapping[str, str]) -> DashboardSettings | None:
     if len(missing) == 1:
         raise Misconfigured(f"{missing[0]} is not set: copy it from the App's settings on GitHub")
     return DashboardSettings(
-        port, host, url, text[CLIENT_ID], text[CLIENT_SECRET], operators, Open(text[OPEN])
+        port=port,
+        host=host,
+        url=url,
+        client_id=text[CLIENT_ID],
+        client_secret=text[CLIENT_SECRET],
+        operators=operators,
+        open=Open(text[OPEN]),
     )
 
 

@@ -76,12 +76,12 @@ def read_group_file(path: Path) -> GroupFile:
     rows = rows_of(read_document(path), needed, ("etcd",))
     group = like(rows["group"], r"group-[0-9a-f]+")
     return GroupFile(
-        group,
-        ReplicaId(like(rows["founder"], r"replica-[0-9]{1,18}")),
-        Index(int(like(rows["founded"], r"[0-9]{1,18}"))),
-        path.parent / rows["certificate"].text(),
-        address_in(rows["listen"]),
-        _etcd(rows["etcd"], group, path) if "etcd" in rows else None,
+        group=group,
+        founder=ReplicaId(like(rows["founder"], r"replica-[0-9]{1,18}")),
+        founded=Index(int(like(rows["founded"], r"[0-9]{1,18}"))),
+        certificate=path.parent / rows["certificate"].text(),
+        listen=address_in(rows["listen"]),
+        etcd=_etcd(rows["etcd"], group, path) if "etcd" in rows else None,
     )
 
 

@@ -98,7 +98,16 @@ def read_member_file(path: Path) -> GroupFile | PbftFile:
     certificate = path.parent / rows["certificate"].text()
     listen = address_in(rows["listen"])
     group = rows["group"].text()
-    return PbftFile(group, NodeId(me), certificate, key, listen, founded, founded_hash, members)
+    return PbftFile(
+        group=group,
+        me=NodeId(me),
+        certificate=certificate,
+        key=key,
+        listen=listen,
+        founded=founded,
+        founded_hash=founded_hash,
+        members=members,
+    )
 
 
 def _party(entry: Entry) -> Party:

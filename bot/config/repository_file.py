@@ -37,16 +37,16 @@ def read_file(
         return FileRead(mistakes=(mistake,))
     keys = FileKeys(document, kind, home)
     settings = FileSettings(
-        keys.aliases(taken),
-        keys.masters(),
-        keys.words(),
-        keys.blocked_label(),
-        keys.language(),
-        keys.levels(),
-        keys.flag("propose_updates"),
-        keys.hold_labels(),
-        keys.flag("notify_when_free"),
-        keys.flag("close_issues"),
+        aliases=keys.aliases(taken),
+        masters=keys.masters(),
+        words=keys.words(),
+        blocked_label=keys.blocked_label(),
+        language=keys.language(),
+        checks=keys.levels(),
+        propose_updates=keys.flag("propose_updates"),
+        hold_labels=keys.hold_labels(),
+        notify_when_free=keys.flag("notify_when_free"),
+        close_issues=keys.flag("close_issues"),
     )
     if not keys.mistakes and len(codec.dump(settings)) > MOST_SETTINGS:
         keys.mistakes.append(

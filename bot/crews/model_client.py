@@ -191,12 +191,12 @@ class ModelClient:
     def _request(self, question: Question, tokens: int) -> Request:
         longest = min(self.model.longest_answer(reasons=self.reasons), self.context - tokens)
         return Request(
-            question if self._takes_schema else replace(question, schema=None),
-            longest,
-            self.budget.longest(self.model.longest_silence(reasons=self.reasons)).millis,
-            None if self.reasons else 0,
-            self._strict_parameters,
-            self.streaming,
+            question=question if self._takes_schema else replace(question, schema=None),
+            answer_tokens=longest,
+            timeout=self.budget.longest(self.model.longest_silence(reasons=self.reasons)).millis,
+            temperature=None if self.reasons else 0,
+            strict_parameters=self._strict_parameters,
+            streaming=self.streaming,
         )
 
     def _makes_room(self, request: Request, answered: Answered, tokens: int) -> bool:

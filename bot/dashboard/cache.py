@@ -133,7 +133,14 @@ class Cache:
         data, took = await in_thread(_timed, compute, reader)
         read = {text for text, content in texts.items() if content is not None}
         items = [item for item in audience.titled if item in state.items]
-        result = _Result(data, state.applied, at, max(LEAST_REST, REST * took), read, items)
+        result = _Result(
+            data=data,
+            applied=state.applied,
+            at=at,
+            rest=max(LEAST_REST, REST * took),
+            texts=read,
+            items=items,
+        )
         if slot.result is None or slot.result.applied <= state.applied:
             slot.result = result
         return result

@@ -91,7 +91,14 @@ class Viewers:
         audience = Audience(state, parts.ledger.text, parts.pages, now=parts.now())
         role = partial(self._role, user)
         incomplete = None in answers.values() or bool(user and self._budget.limits(user.login))
-        viewer = Viewer(user, self.is_operator(user), sees, audience, role, self._operates(user))
+        viewer = Viewer(
+            user=user,
+            operator=self.is_operator(user),
+            sees=sees,
+            audience=audience,
+            role=role,
+            operates=self._operates(user),
+        )
         return viewer, incomplete
 
     def is_operator(self, user: Actor | None) -> bool:

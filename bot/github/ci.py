@@ -122,29 +122,59 @@ def hash_name(group: str, name: str) -> int:
 
 def checks_of(commit: str) -> ChangeList[Check]:
     """The newest run of each check. ``commit`` may be the quoted name of a branch."""
-    return ChangeList("check runs", f"commits/{commit}/check-runs", Check, (), "check_runs", 100)
+    return ChangeList(
+        name="check runs",
+        path=f"commits/{commit}/check-runs",
+        shape=Check,
+        query=(),
+        within="check_runs",
+        size=100,
+    )
 
 
 def statuses_of(commit: str) -> ChangeList[Status]:
     """The newest status of each context."""
-    return ChangeList("commit statuses", f"commits/{commit}/status", Status, (), "statuses", 100)
+    return ChangeList(
+        name="commit statuses",
+        path=f"commits/{commit}/status",
+        shape=Status,
+        query=(),
+        within="statuses",
+        size=100,
+    )
 
 
 def runs_of(commit: str) -> ChangeList[WorkflowRun]:
     """The workflow runs on a commit, also those that have not ended."""
     query = (("head_sha", commit),)
-    return ChangeList("workflow runs", "actions/runs", WorkflowRun, query, "workflow_runs", 100)
+    return ChangeList(
+        name="workflow runs",
+        path="actions/runs",
+        shape=WorkflowRun,
+        query=query,
+        within="workflow_runs",
+        size=100,
+    )
 
 
 def runs_on_branch(branch: str) -> ChangeList[WorkflowRun]:
     """The workflow runs of a branch that have ended, by their start, newest first."""
     query = (("branch", branch), ("status", "completed"))
-    return ChangeList("workflow runs", "actions/runs", WorkflowRun, query, "workflow_runs", 100)
+    return ChangeList(
+        name="workflow runs",
+        path="actions/runs",
+        shape=WorkflowRun,
+        query=query,
+        within="workflow_runs",
+        size=100,
+    )
 
 
 def jobs_of(run: int) -> ChangeList[Job]:
     """The jobs of a workflow run's newest attempt."""
-    return ChangeList("jobs", f"actions/runs/{run}/jobs", Job, (), "jobs", 100)
+    return ChangeList(
+        name="jobs", path=f"actions/runs/{run}/jobs", shape=Job, query=(), within="jobs", size=100
+    )
 
 
 def annotations_of(check: int) -> ChangeList[Annotation]:

@@ -179,10 +179,10 @@ def _page(outcome: Outcome, shape: type[list[T]], what: str) -> list[T]:
 
 def _comment(comment: Comment, kind: CommentKind, item_url: str) -> CommentRead:
     return CommentRead(
-        comment_id(kind, comment.id),
-        reader.number_at(item_url),
-        actor(comment.user, GHOST),
-        comment.body or None,
-        instant(comment.created_at),
-        instant(comment.updated_at),
+        id=comment_id(kind, comment.id),
+        number=reader.number_at(item_url),
+        author=actor(comment.user, GHOST),
+        body=comment.body or None,
+        created_at=instant(comment.created_at),
+        updated_at=instant(comment.updated_at),
     )

@@ -111,12 +111,12 @@ class Repository(Shape):
     def snapshot(self, enterprise: Named | None = None) -> RepositorySnapshot:
         """Only a webhook names the ``enterprise``."""
         return RepositorySnapshot(
-            self.id,
-            RepoName(self.owner.login, self.name),
-            self.owner.id,
-            visibility(self.visibility, self.private),
-            bool(self.archived),
-            enterprise.id if enterprise else None,
+            id=self.id,
+            name=RepoName(self.owner.login, self.name),
+            owner=self.owner.id,
+            visibility=visibility(self.visibility, self.private),
+            archived=bool(self.archived),
+            enterprise=enterprise.id if enterprise else None,
         )
 
 
@@ -154,7 +154,15 @@ class ItemRead:
         created = self.created_at
         updated = self.updated_at
         return ItemSnapshot(
-            id_, self.kind, self.state, title, body, self.author, created, updated, self.draft
+            id=id_,
+            kind=self.kind,
+            state=self.state,
+            title=title,
+            body=body,
+            author=self.author,
+            created_at=created,
+            updated_at=updated,
+            draft=self.draft,
         )
 
 
@@ -186,15 +194,15 @@ class Item(Shape):
             closed = self.state == "closed" if self.state else self.closed_at is not None
             state = ItemState.CLOSED if closed else ItemState.OPEN
         return ItemRead(
-            home,
-            self.number,
-            kind or (ItemKind.PULL_REQUEST if self.pull_request else ItemKind.ISSUE),
-            state,
-            self.title,
-            without_sections(self.body) or None,
-            actor(self.user, deleted),
-            instant(self.created_at),
-            instant(self.updated_at),
+            repository=home,
+            number=self.number,
+            kind=kind or (ItemKind.PULL_REQUEST if self.pull_request else ItemKind.ISSUE),
+            state=state,
+            title=self.title,
+            body=without_sections(self.body) or None,
+            author=actor(self.user, deleted),
+            created_at=instant(self.created_at),
+            updated_at=instant(self.updated_at),
             draft=self.draft is True and state is ItemState.OPEN,
         )
 

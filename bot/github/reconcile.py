@@ -132,7 +132,14 @@ def read_attempts(outcome: Outcome) -> tuple[Attempt, ...] | None:
     if answer.status == 404:
         return None
     return tuple(
-        Attempt(a.id, a.guid, instant(a.delivered_at), a.event, a.action, a.status_code)
+        Attempt(
+            id=a.id,
+            delivery=a.guid,
+            at=instant(a.delivered_at),
+            event=a.event,
+            action=a.action,
+            status=a.status_code,
+        )
         for a in parsed(answer, list[_Attempt], "deliveries")
     )
 

@@ -63,7 +63,14 @@ def settle(
             first = before is None or time - before >= RETENTION
             if first:
                 seen[cause] = time
-        entry = Entry(slot.index, slot.term, slot.kind, slot.key, slot.payload, time)
+        entry = Entry(
+            index=slot.index,
+            term=slot.term,
+            kind=slot.kind,
+            key=slot.key,
+            payload=slot.payload,
+            recorded_at=time,
+        )
         committed = Committed(entry, first)
         digest = link(digest, committed)
         settled.append((committed, digest))

@@ -35,12 +35,12 @@ def parse(text: bytes) -> tuple[Committed, bytes]:
     try:
         fields = json.loads(text)
         entry = Entry(
-            Index(int(fields["index"])),
-            Term(int(fields["term"])),
-            str(fields["kind"]),
-            str(fields["key"]),
-            b64decode(fields["payload"], validate=True),
-            Instant(int(fields["recorded_at"])),
+            index=Index(int(fields["index"])),
+            term=Term(int(fields["term"])),
+            kind=str(fields["kind"]),
+            key=str(fields["key"]),
+            payload=b64decode(fields["payload"], validate=True),
+            recorded_at=Instant(int(fields["recorded_at"])),
         )
         return Committed(entry, bool(fields["first"])), bytes.fromhex(fields["hash"])
     except (KeyError, TypeError, Base64Error) as error:

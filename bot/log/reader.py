@@ -92,7 +92,17 @@ class LedgerReader:
         with self._reading, closing(self._reader.execute(_PAGE, (after,))) as rows:
             for index, term, kind, key, payload, recorded_at, first in islice(rows, limit):
                 page.append(
-                    Committed(Entry(index, term, kind, key, payload, recorded_at), first == 1)
+                    Committed(
+                        Entry(
+                            index=index,
+                            term=term,
+                            kind=kind,
+                            key=key,
+                            payload=payload,
+                            recorded_at=recorded_at,
+                        ),
+                        first == 1,
+                    )
                 )
                 size += len(payload)
                 if size >= BATCH_LIMIT:
@@ -257,4 +267,7 @@ def _like(word: str) -> str:
 
 def _committed(row: EntryRow) -> Committed:
     index, term, kind, key, payload, recorded_at, first = row
-    return Committed(Entry(index, term, kind, key, payload, recorded_at), first == 1)
+    return Committed(
+        Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at),
+        first == 1,
+    )

@@ -22,7 +22,15 @@ Row = tuple[Any, ...]
 def slot_of(row: Row) -> Slot:
     """From index, term, kind, key, payload, time, mark."""
     index, term, kind, key, payload, stamped_at, mark = row
-    return Slot(Index(index), Term(term), kind, key, payload, Instant(stamped_at), mark=mark)
+    return Slot(
+        index=Index(index),
+        term=Term(term),
+        kind=kind,
+        key=key,
+        payload=payload,
+        stamped_at=Instant(stamped_at),
+        mark=mark,
+    )
 
 
 def text_row(text: Text, index: Index) -> Row:

@@ -148,7 +148,15 @@ class Writer:
         last = self._history.tip().index
         proposals = [proposal for asked in group for proposal in asked.proposals]
         slots = [
-            Slot(Index(last + nth), vote.term, p.kind, p.key, p.payload, stamp, p.texts)
+            Slot(
+                index=Index(last + nth),
+                term=vote.term,
+                kind=p.kind,
+                key=p.key,
+                payload=p.payload,
+                stamped_at=stamp,
+                texts=p.texts,
+            )
             for nth, p in enumerate(proposals, 1)
         ]
         return self._history.write(

@@ -258,16 +258,22 @@ def _wire(noun: Any) -> Any:
         facts = _tag_all(noun.facts)
         actions = _tag_all(noun.actions)
         return WrittenDecided(
-            noun.cause, noun.based_on, noun.observed, noun.policy, noun.rules, facts, actions
+            cause=noun.cause,
+            based_on=noun.based_on,
+            observed=noun.observed,
+            policy=noun.policy,
+            rules=noun.rules,
+            facts=facts,
+            actions=actions,
         )
     if shape is Reply:
         return WrittenReply(
-            noun.item,
-            _tag_all(noun.messages),
-            noun.mistaken,
-            noun.folds,
-            noun.was_posted,
-            noun.counted,
+            item=noun.item,
+            messages=_tag_all(noun.messages),
+            mistaken=noun.mistaken,
+            folds=noun.folds,
+            was_posted=noun.was_posted,
+            counted=noun.counted,
         )
     return WrittenAnswer(_tag_all(noun.messages)) if shape is OperatorAnswered else noun
 
@@ -282,12 +288,12 @@ def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
 
 def _reply(wire: WrittenReply) -> Reply:
     return Reply(
-        wire.item,
-        _untag_all(wire.messages),
-        wire.mistaken,
-        wire.folds,
-        wire.was_posted,
-        wire.counted,
+        item=wire.item,
+        messages=_untag_all(wire.messages),
+        mistaken=wire.mistaken,
+        folds=wire.folds,
+        was_posted=wire.was_posted,
+        counted=wire.counted,
     )
 
 
@@ -308,11 +314,11 @@ def _received(wire: WrittenReceived[One], noun: Callable[[One], Any]) -> Receive
 
 def _decided(wire: WrittenDecided[One], noun: Callable[[One], Any]) -> Decided:
     return Decided(
-        wire.cause,
-        wire.based_on,
-        wire.observed,
-        wire.policy,
-        wire.rules,
-        tuple(map(noun, wire.facts)),
-        tuple(map(noun, wire.actions)) if wire.actions else (),
+        cause=wire.cause,
+        based_on=wire.based_on,
+        observed=wire.observed,
+        policy=wire.policy,
+        rules=wire.rules,
+        facts=tuple(map(noun, wire.facts)),
+        actions=tuple(map(noun, wire.actions)) if wire.actions else (),
     )

@@ -105,15 +105,15 @@ class Parts:
         tests = " && ".join(map(join, self.profile.test_for(job.repository)))
         summary_file = str(self.find_summary(job).file)
         now = Situation(
-            job.item,
-            job.turn > 0,
-            tests,
-            conflicts,
-            saved.failure,
-            saved.output,
-            summary_file,
-            saved.is_outdated(job.text_digest),
-            siblings,
-            "dependency-changed" in job.needs_repair,
+            item=job.item,
+            turn=job.turn > 0,
+            tests=tests,
+            conflicts=conflicts,
+            earlier=saved.failure,
+            output=saved.output,
+            summary_file=summary_file,
+            was_edited=saved.is_outdated(job.text_digest),
+            siblings=siblings,
+            has_changed_dependency="dependency-changed" in job.needs_repair,
         )
         return prompt_for(now, context)

@@ -238,12 +238,12 @@ def _prove(branch: State, link: Link, origin: Origin, fresh: list[Proof], index:
     if native.declined:
         native = replace(native, declined=proving(native.declined, proofs))
     proved = LinkRecord(
-        proofs,
-        record.declaration,
-        proving(record.declined, proofs),
-        record.vouched and still(record.vouched, proofs),
-        native,
-        record.unlabelled and proving(record.unlabelled, proofs),
+        proofs=proofs,
+        declaration=record.declaration,
+        declined=proving(record.declined, proofs),
+        vouched=record.vouched and still(record.vouched, proofs),
+        native=native,
+        unlabelled=record.unlabelled and proving(record.unlabelled, proofs),
     )
     put(branch, link, record, proved, index)
 

@@ -130,38 +130,38 @@ def overview(state: State) -> Overview:
     installed = {repo for repo, home in homes if home.installation and not home.is_out_of_reach}
     kinds = Counter(codec.kind_of(type(pending.action)) for pending in state.outbox.values())
     return Overview(
-        state.applied,
-        state.recorded_at,
-        state.term,
-        state.policy_hash,
-        len(state.installations),
-        len(state.repositories),
-        len(state.items),
-        len(standing),
-        sum(record.confirmed for record in standing),
-        len(state.waiting) - stuck,
-        stuck,
-        tuple(sorted(kinds.items())),
-        state.saved,
-        tuple(sorted(one.login for one in state.installations.values() if one.suspended)),
-        tuple(sorted(state.missed)),
-        len(installed),
-        len(installed.difference(state.imports)),
-        tuple(Cycle(relation, path) for relation, path in all_cycles(state)),
+        applied=state.applied,
+        recorded_at=state.recorded_at,
+        term=state.term,
+        policy_hash=state.policy_hash,
+        installations=len(state.installations),
+        repositories=len(state.repositories),
+        items=len(state.items),
+        links=len(standing),
+        confirmed=sum(record.confirmed for record in standing),
+        waiting=len(state.waiting) - stuck,
+        parked=stuck,
+        outbox=tuple(sorted(kinds.items())),
+        saved=state.saved,
+        suspended=tuple(sorted(one.login for one in state.installations.values() if one.suspended)),
+        missed=tuple(sorted(state.missed)),
+        installed=len(installed),
+        imported=len(installed.difference(state.imports)),
+        circles=tuple(Cycle(relation, path) for relation, path in all_cycles(state)),
     )
 
 
 def item_status(state: State, item: IssueId, concerns: Mapping[str, IssueId]) -> ItemStatus:
     """All about ``item``. ``concerns``: cause → its item, from the log, since the state keeps no inbounds."""
     return ItemStatus(
-        item,
-        ref_of(state, item),
-        state.items.get(item),
-        tuple(_link(state, link, item) for link in state.links_at(item)),
-        tuple(row for row in waiting(state) if concerns.get(row.cause) == item),
-        tuple(row for row in pending(state) if row.item == item),
-        own_comment(item, state),
-        state.version(item_key(item)),
+        item=item,
+        ref=ref_of(state, item),
+        seen=state.items.get(item),
+        links=tuple(_link(state, link, item) for link in state.links_at(item)),
+        waiting=tuple(row for row in waiting(state) if concerns.get(row.cause) == item),
+        pending=tuple(row for row in pending(state) if row.item == item),
+        comment=own_comment(item, state),
+        changed=state.version(item_key(item)),
     )
 
 
@@ -183,13 +183,13 @@ def pending(state: State) -> tuple[PendingRow, ...]:
     rows = sorted(state.outbox.items(), key=lambda row: row[1].place)
     return tuple(
         PendingRow(
-            action,
-            codec.kind_of(type(known.action)),
-            known.action.item,
-            known.cause,
-            known.attempts,
-            known.attempting,
-            known.settle_at or known.retry_at,
+            action=action,
+            kind=codec.kind_of(type(known.action)),
+            item=known.action.item,
+            cause=known.cause,
+            attempts=known.attempts,
+            attempting=known.attempting,
+            due=known.settle_at or known.retry_at,
         )
         for action, known in rows
     )
@@ -206,15 +206,15 @@ def _link(state: State, link: Link, item: IssueId) -> LinkRow:
     other = link.target if outward else link.source
     record = state.links[link]
     return LinkRow(
-        link.relation,
-        outward,
-        other,
-        ref_of(state, other),
-        state.items.get(other),
-        record.confirmed,
-        _reasons(record),
-        record.native.by,
-        record.native.unmirrored,
+        relation=link.relation,
+        outward=outward,
+        other=other,
+        ref=ref_of(state, other),
+        seen=state.items.get(other),
+        confirmed=record.confirmed,
+        reasons=_reasons(record),
+        native=record.native.by,
+        unmirrored=record.native.unmirrored,
     )
 
 

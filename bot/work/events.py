@@ -82,7 +82,14 @@ class WorkStep:
             for path in sorted(changes):
                 needed = repos[path] | viewers.seen
                 others = tuple((other[0], repos[other] - needed) for other in present - {path})
-                yield Blocking(item, path[0], path in after, needed, others, viewers)
+                yield Blocking(
+                    item=item,
+                    blocker=path[0],
+                    begins=path in after,
+                    repos=needed,
+                    others=others,
+                    viewers=viewers,
+                )
                 present ^= {path}
 
     def openings(self) -> Iterator[Opening]:

@@ -127,7 +127,15 @@ class Ranker:
             frees = len([*islice(reached(item, self._dependents), COUNTED)])
         idle = self._work.idle_days(item) > IDLE_DAYS
         path, plan = way or (0, None)
-        return Ranked(item, frees, path, plan, priority, state.items[item].created_at, idle)
+        return Ranked(
+            item=item,
+            frees=frees,
+            path=path,
+            plan=plan,
+            priority=priority,
+            created=state.items[item].created_at,
+            idle=idle,
+        )
 
     def _pass_on(self, group: list[IssueId]) -> None:
         work = self._work

@@ -69,7 +69,18 @@ class Footprint:
         rows = history.rows(self._read, state.applied - self._read)
         for index, term, kind, key, payload, at, first in rows:
             if first and kind in _KINDS:
-                self._note(codec.decode(Entry(index, term, kind, key, payload, at)))
+                self._note(
+                    codec.decode(
+                        Entry(
+                            index=index,
+                            term=term,
+                            kind=kind,
+                            key=key,
+                            payload=payload,
+                            recorded_at=at,
+                        )
+                    )
+                )
         self._read = state.applied
         placed = (_placed(one, state) for one in (*_kept(state), *self._things.values()))
         return [one for one in placed if one is not None]

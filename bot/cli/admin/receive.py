@@ -176,7 +176,14 @@ def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
     if settings.policy is not None:
         state.policy, state.policy_hash = settings.policy, policy_hash(settings.policy)
     app = app_of(state) if isinstance(ask, OfflineGitHub) else state.app
-    return DryRun(state, found.history.text, ask, wall_clock(), settings.github_host, app)
+    return DryRun(
+        state=state,
+        words=found.history.text,
+        outcome=ask,
+        now=wall_clock(),
+        host=settings.github_host,
+        app=app,
+    )
 
 
 def _notes(found: Opened, state: State, cause: str, meaning: Translated) -> Iterator[str]:

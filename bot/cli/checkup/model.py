@@ -25,24 +25,24 @@ from bot.vocabulary import (
 
 _RIGHT = Pair(FactId("T2"), FactId("W1"))
 _QUESTION = Brief(
-    Purpose.LINK_THEORY,
-    IssueId(RepoId(1), 1),
-    "shop#1",
-    "Roadmap",
-    Visibility.PUBLIC,
-    Language.ENGLISH,
+    purpose=Purpose.LINK_THEORY,
+    target=IssueId(RepoId(1), 1),
+    ref="shop#1",
+    title="Roadmap",
+    visibility=Visibility.PUBLIC,
+    language=Language.ENGLISH,
     theory=(
         TheoryFact(FactId("T1"), Theory.TASK, "Export invoices as PDF"),
         TheoryFact(_RIGHT.theory, Theory.TASK, "Let customers sign in"),
     ),
     work=(
         WorkFact(
-            _RIGHT.work,
-            IssueId(RepoId(1), 2),
-            "shop#2",
-            "Add the login with a password",
-            ItemState.OPEN,
-            Relation.PART_OF,
+            id=_RIGHT.work,
+            item=IssueId(RepoId(1), 2),
+            ref="shop#2",
+            title="Add the login with a password",
+            state=ItemState.OPEN,
+            relation=Relation.PART_OF,
             inverse=False,
             visibility=Visibility.PUBLIC,
         ),

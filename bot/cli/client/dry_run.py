@@ -110,7 +110,13 @@ class DryRun:
         based_on = reads(self.state, gathered.wanted)
         policy = self.state.policy_hash
         decided = Decided(
-            cause, based_on, observed, policy, RULES_VERSION, found.facts, found.actions
+            cause=cause,
+            based_on=based_on,
+            observed=observed,
+            policy=policy,
+            rules=RULES_VERSION,
+            facts=found.facts,
+            actions=found.actions,
         )
         self.record(cause, Received(inbound), decided)
         return decided

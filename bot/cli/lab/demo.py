@@ -221,12 +221,12 @@ async def _give(programme: DemoOptions) -> int:
             scenes = tuple(in_haste(story))
             chaos = Chaos(programme.chaos, len(scenes))
         variant = Variant(
-            sabotage,
-            chaos,
-            programme.replicas,
-            not programme.once,
-            programme.pbft,
-            programme.poll,
+            sabotage=sabotage,
+            chaos=chaos,
+            replicas=programme.replicas,
+            dashboard=not programme.once,
+            pbft=programme.pbft,
+            poll=programme.poll,
             crews=programme.crews,
         )
         async with demo_run(story, folder, programme.port, variant) as audience:

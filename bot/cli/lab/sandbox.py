@@ -77,7 +77,12 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
     written to it is lost when it ends.
     """
     options = Options(
-        given["port"], Path(data), given["webhook"], given["secret_file"], not given["no_app"], git
+        port=given["port"],
+        data=Path(data),
+        webhook=given["webhook"],
+        secret=given["secret_file"],
+        app=not given["no_app"],
+        git=git,
     )
     if options.webhook is not None:
         http_address("--webhook", options.webhook, "http://127.0.0.1:8000/webhooks")

@@ -130,13 +130,13 @@ def _planned(options: Options, settings: Settings) -> NewApp:
         )
     owner = options.org or next(iter(owners), "")
     return NewApp(
-        settings.github_api_url,
-        settings.github_url,
-        hook_at(options.url, settings.github_url) if options.url is not None else "",
-        options.org,
-        options.name or f"ecos-{owner}"[:LONGEST_NAME].rstrip("-"),
-        options.public or bool(why_public(owners, options.org)),
-        tuple(owners),
+        api=settings.github_api_url,
+        pages=settings.github_url,
+        hook=hook_at(options.url, settings.github_url) if options.url is not None else "",
+        org=options.org,
+        name=options.name or f"ecos-{owner}"[:LONGEST_NAME].rstrip("-"),
+        public=options.public or bool(why_public(owners, options.org)),
+        owners=tuple(owners),
     )
 
 

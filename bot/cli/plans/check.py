@@ -156,7 +156,14 @@ def _checked(
     policy = replace(policy, adopted=(*policy.adopted, ref.repo.owner))
     state = State(policy=policy, policy_hash=policy_hash(policy))
     app = AppSeen("ecos", UserId(0), settings.github_host)
-    rehearsal = DryRun(state, lambda _: None, ask, wall_clock(), settings.github_host, app)
+    rehearsal = DryRun(
+        state=state,
+        words=lambda _: None,
+        outcome=ask,
+        now=wall_clock(),
+        host=settings.github_host,
+        app=app,
+    )
     threads = ThreadReader(rehearsal)
     home = threads.repository(ref.repo)
     wrong = threads.settings(home, level) if home else []
@@ -185,7 +192,12 @@ def _wanted(item: IssueId, home: RepositorySnapshot, audience: Audience) -> Iter
         if row.urgency is Urgency.GATE and row.aspect is not None:
             refresh = Refresh(item, row.aspect)
             task = Task(
-                ActionId("check"), refresh, home.name, installation, UserId(0), state.applied
+                id=ActionId("check"),
+                action=refresh,
+                repo=home.name,
+                installation=installation,
+                me=UserId(0),
+                as_of=state.applied,
             )
             plan = row.worded(task, refresh, audience).plan
             if isinstance(plan, CheckRun):

@@ -140,11 +140,11 @@ def _found(body: object) -> Found:
     repository = parse(body, _Repository, "a repository")
     closed = repository.has_issues is False and not repository.open_issues_count
     return Found(
-        repository.snapshot(),
-        urlsplit(repository.html_url or "").netloc,
-        instant(repository.pushed_at) if repository.pushed_at else FOREVER,
-        bool(repository.fork) and closed,
-        repository.candidate(),
-        is_read_only(body),
+        snapshot=repository.snapshot(),
+        host=urlsplit(repository.html_url or "").netloc,
+        pushed_at=instant(repository.pushed_at) if repository.pushed_at else FOREVER,
+        unused=bool(repository.fork) and closed,
+        candidate=repository.candidate(),
+        read_only=is_read_only(body),
         is_personal=repository.owner.type == "User",
     )

@@ -163,7 +163,14 @@ class Scanner:
 
     def work(self, repo: RepoId) -> Import:
         since = self.state.imports.get(repo, self.state.applied)
-        return Import(repo, since, self.state.changed.get(repo), self.context, self.around, self)
+        return Import(
+            repo=repo,
+            since=since,
+            changed=self.state.changed.get(repo),
+            context=self.context,
+            around=self.around,
+            way=self,
+        )
 
     async def read_files(self, repo: RepoId) -> None:
         """Its configuration files, if they may have changed. They say what names and words mean."""

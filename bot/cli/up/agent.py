@@ -36,7 +36,15 @@ def _is_installed(profile: Profile, environment: Mapping[str, str]) -> bool:
 
 def _check_program(profile: Profile, environment: Mapping[str, str]) -> None:
     nowhere = Path(os.devnull)
-    job = Job(profile, "", nowhere, nowhere, nowhere, nowhere, environment)
+    job = Job(
+        profile=profile,
+        repository="",
+        workspace=nowhere,
+        clone=nowhere,
+        folder=nowhere,
+        log=nowhere,
+        environment=environment,
+    )
     job.resolved(job.command())
 
 

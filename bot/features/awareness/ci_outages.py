@@ -47,7 +47,14 @@ def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
         figures: tuple[int, ...] = (len(waiting),)
         if rule is Concern.CI_NOT_STARTED:
             figures += (sum(run.rerun_refused for _, run in held),)
-        yield Signal(rule, waiting[0], since, waiting, figures, len(waiting))
+        yield Signal(
+            rule=rule,
+            item=waiting[0],
+            since=since,
+            evidence=waiting,
+            figures=figures,
+            weight=len(waiting),
+        )
 
 
 def _find_rule(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:

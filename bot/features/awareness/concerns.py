@@ -37,10 +37,24 @@ def held(item: IssueId, work: OpenWork) -> Signal | None:
     if question := open_question(item, work.state):
         rule = Concern.NOT_PLANNED if question.not_planned else Concern.QUESTION
         since = question.at
-        return Signal(rule, item, since, (), (), 1 + len(work.around(item).dependents))
+        return Signal(
+            rule=rule,
+            item=item,
+            since=since,
+            evidence=(),
+            figures=(),
+            weight=1 + len(work.around(item).dependents),
+        )
     if times := excess_releases(item, work.state):
         weight = 1 + len(work.around(item).dependents)
-        return Signal(Concern.GIVEN_BACK, item, times[-1], (), (len(times),), weight)
+        return Signal(
+            rule=Concern.GIVEN_BACK,
+            item=item,
+            since=times[-1],
+            evidence=(),
+            figures=(len(times),),
+            weight=weight,
+        )
     return None
 
 
@@ -64,7 +78,14 @@ def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:
             since = min(cause.at for cause in causes(pull, work.state) + failures(pull, work.state))
             weight = 1 + len(work.around(item).dependents)
             times = repair_of(pull, work.state).attempts
-            return Signal(Concern.UNREPAIRED, item, since, (), (times,), weight)
+            return Signal(
+                rule=Concern.UNREPAIRED,
+                item=item,
+                since=since,
+                evidence=(),
+                figures=(times,),
+                weight=weight,
+            )
     return None
 
 
@@ -83,7 +104,14 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
         since = max(work.state.links[link].since for link in links)
         of_parts = all(other in work.model.parts(one) for one, other in pairwise(path))
         others = (path[::-1] if of_parts else path)[1:-1]
-        yield Signal(Concern.CIRCLE, first, since, others, (len(others), int(of_parts)), len(group))
+        yield Signal(
+            rule=Concern.CIRCLE,
+            item=first,
+            since=since,
+            evidence=others,
+            figures=(len(others), int(of_parts)),
+            weight=len(group),
+        )
 
 
 def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
@@ -94,7 +122,14 @@ def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
         return None
     linked = min(work.state.links[links[one]].since for one in parts)
     since = max(work.since(parent), linked)
-    return Signal(Concern.CLOSED_PARENT, parent, since, (*parts,), (len(parts),), len(parts))
+    return Signal(
+        rule=Concern.CLOSED_PARENT,
+        item=parent,
+        since=since,
+        evidence=(*parts,),
+        figures=(len(parts),),
+        weight=len(parts),
+    )
 
 
 def dropped(item: IssueId, work: OpenWork) -> Signal | None:
@@ -104,7 +139,14 @@ def dropped(item: IssueId, work: OpenWork) -> Signal | None:
         return None
     since = min(max(work.since(one), work.linked(item, one)) for one in gone)
     weight = 1 + len(work.around(item).dependents)
-    return Signal(Concern.DROPPED, item, since, gone, (len(gone),), weight)
+    return Signal(
+        rule=Concern.DROPPED,
+        item=item,
+        since=since,
+        evidence=gone,
+        figures=(len(gone),),
+        weight=weight,
+    )
 
 
 def closable(master: IssueId, work: OpenWork) -> Signal | None:
@@ -127,7 +169,14 @@ def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
     else:
         since = max(work.ready(first), work.linked(path[1], first))
     figures = len(path) - 1, int(has_worker)
-    return Signal(Concern.CRITICAL_PATH, first, since, (master, *path[1:]), figures, len(path))
+    return Signal(
+        rule=Concern.CRITICAL_PATH,
+        item=first,
+        since=since,
+        evidence=(master, *path[1:]),
+        figures=figures,
+        weight=len(path),
+    )
 
 
 def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
@@ -142,7 +191,14 @@ def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
         return None  # it never waited
     days = (work.now - ended) // DAY
     weight = 1 + len(around.dependents)
-    return Signal(Concern.UNBLOCKED, item, Instant(ended + GRACE), (last,), (days,), weight)
+    return Signal(
+        rule=Concern.UNBLOCKED,
+        item=item,
+        since=Instant(ended + GRACE),
+        evidence=(last,),
+        figures=(days,),
+        weight=weight,
+    )
 
 
 def unapproved(item: IssueId, work: OpenWork) -> Signal | None:
@@ -168,7 +224,14 @@ def unowned(item: IssueId, work: OpenWork) -> Signal | None:
     wanted = min((work.linked(one, item) for one in waiting), default=0)
     since = Instant(max(work.ready(item), 0 if urgent else wanted) + GRACE)
     figures = len(waiting), int(urgent)
-    return Signal(Concern.UNOWNED, item, since, waiting, figures, 1 + len(waiting))
+    return Signal(
+        rule=Concern.UNOWNED,
+        item=item,
+        since=since,
+        evidence=waiting,
+        figures=figures,
+        weight=1 + len(waiting),
+    )
 
 
 def stale(item: IssueId, work: OpenWork) -> Signal | None:
@@ -180,7 +243,14 @@ def stale(item: IssueId, work: OpenWork) -> Signal | None:
     if days < STALE_DAYS or (habit := work.habit(item)) is None:
         return None
     since = Instant(moved + max(habit, STALE_DAYS) * DAY)
-    return Signal(Concern.STALE, item, since, (), (days, habit), 1 + len(around.dependents))
+    return Signal(
+        rule=Concern.STALE,
+        item=item,
+        since=since,
+        evidence=(),
+        figures=(days, habit),
+        weight=1 + len(around.dependents),
+    )
 
 
 def scope(master: IssueId, work: OpenWork) -> Signal | None:
@@ -204,7 +274,14 @@ def scope(master: IssueId, work: OpenWork) -> Signal | None:
     if since is None:
         return None
     newest = tuple(one for _, one in reversed(added))
-    return Signal(Concern.SCOPE, master, since, newest, (len(added), len(closed)), growth)
+    return Signal(
+        rule=Concern.SCOPE,
+        item=master,
+        since=since,
+        evidence=newest,
+        figures=(len(added), len(closed)),
+        weight=growth,
+    )
 
 
 def orphans(
@@ -223,4 +300,11 @@ def orphans(
             if not work.around(item).parents:
                 since = Instant(work.since(item) + WEEK)
                 weight = 1 + len(work.around(item).parts)
-                yield Signal(Concern.ORPHAN, item, since, (), figures, weight)
+                yield Signal(
+                    rule=Concern.ORPHAN,
+                    item=item,
+                    since=since,
+                    evidence=(),
+                    figures=figures,
+                    weight=weight,
+                )

@@ -77,7 +77,9 @@ def waived(
     body = pull.body if pull else None
     # a webhook may arrive later than the command, and GitHub's times are whole seconds
     at = max((at, *(one.since for one in found)))
-    return DependenciesWaived(item, targets, by, at, reason, body)
+    return DependenciesWaived(
+        item=item, targets=targets, provenance=by, at=at, reason=reason, body=body
+    )
 
 
 def reads(item: IssueId, state: State) -> Iterator[str]:

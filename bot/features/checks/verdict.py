@@ -51,18 +51,18 @@ def report(
             for one, part in zip(found, parts, strict=True)
         ]
     run = CheckRun(
-        DEPENDENCIES,
-        commit,
-        _conclusion(all(one.free for one in found), level),
-        _title(found, audience),
-        "\n\n".join((*parts, *_note(found, level, say))),
-        tuple(
+        name=DEPENDENCIES,
+        commit=commit,
+        conclusion=_conclusion(all(one.free for one in found), level),
+        title=_title(found, audience),
+        summary="\n\n".join((*parts, *_note(found, level, say))),
+        annotations=tuple(
             _annotation(note, audience)
             for one in found
             for note in one.unread
             if note.origin == Origin(one.item)
         ),
-        tuple(_buttons(found, say)),
+        buttons=tuple(_buttons(found, say)),
     )
     return _as_status(run, found, audience) if audience.reads_statuses else run
 

@@ -181,12 +181,12 @@ class Drafts(Command):
 def _docs(filled: Arguments) -> Docs:
     assert filled.purpose is not None, "PURPOSE is among the needs"
     return Docs(
-        filled.purpose,
-        filled.issue,
-        bool(filled.auto),
-        bool(filled.stop),
-        filled.since,
-        bool(filled.tick),
+        purpose=filled.purpose,
+        issue=filled.issue,
+        auto=bool(filled.auto),
+        stop=bool(filled.stop),
+        since=filled.since,
+        tick=bool(filled.tick),
     )
 
 

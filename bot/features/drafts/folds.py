@@ -54,13 +54,13 @@ from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 def _ask(branch: State, fact: DraftAsked, index: Index, now: Instant) -> None:
     sessions = waiting_at(fact.item, branch) if PURPOSES[fact.purpose].of_sessions else ()
     asked = Draft(
-        fact.item,
-        fact.purpose,
-        fact.provenance,
-        fact.at,
-        fact.auto,
-        fact.anew,
-        fact.unasked,
+        item=fact.item,
+        purpose=fact.purpose,
+        by=fact.provenance,
+        at=fact.at,
+        auto=fact.auto,
+        anew=fact.anew,
+        unasked=fact.unasked,
         sessions=sessions,
         since=fact.since,
         domain=fact.domain,

@@ -138,12 +138,12 @@ def _docs(
     revised = before.pop() if wish and before and not is_stale(before[-1], situation) else None
     ended: list[Fact] = [DraftEnded(one, Ending.REPLACED, by) for one in before]
     wanted = DraftAsked(
-        draft,
-        item,
-        command.purpose,
-        by,
-        speaker.at,
-        command.auto,
+        draft=draft,
+        item=item,
+        purpose=command.purpose,
+        provenance=by,
+        at=speaker.at,
+        auto=command.auto,
         since=_start(command.since, speaker.at),
         domain=domain,
         wish=wish,

@@ -97,7 +97,18 @@ def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
         case CrewStepped(name, _, step, answer, spent, stands, booked):
             if known.body is not None or step in {taken for taken, _ in known.steps}:
                 return NOTHING
-            return Decision((CrewAnswered(name, step, answer, spent, stands, booked),))
+            return Decision(
+                (
+                    CrewAnswered(
+                        draft=name,
+                        step=step,
+                        answer=answer,
+                        spent=spent,
+                        stands=stands,
+                        booked=booked,
+                    ),
+                )
+            )
         case CrewReported():
             return NOTHING if known.body is not None else _reported(inbound, known, situation)
         case NotesRead():
@@ -174,12 +185,12 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
     cited = set(report.cites)
     cites = tuple(one for one in known.stands if one.item in cited)
     drafted = Drafted(
-        name,
-        report.engine,
-        report.body,
-        cites,
-        report.dropped,
-        report.trouble,
+        draft=name,
+        engine=report.engine,
+        body=report.body,
+        cites=cites,
+        dropped=report.dropped,
+        trouble=report.trouble,
         fault=report.fault,
     )
     if known.anew:

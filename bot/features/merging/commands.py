@@ -156,7 +156,12 @@ async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, 
     unproven = await _list_unproven(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
     listed = MergeListed(
-        listing.pin(), listing.left_out, unproven, may_write, listing.caveats, listing.is_merged
+        pulls=listing.pin(),
+        left_out=listing.left_out,
+        unproven=unproven,
+        may_write=may_write,
+        caveats=listing.caveats,
+        is_merged=listing.is_merged,
     )
     return (listed,)
 

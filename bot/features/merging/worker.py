@@ -67,7 +67,14 @@ async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> 
             return MergeStepDue(item, request.at, pinned.pull, verdict)
         if verdict is not Step.WAIT:
             is_draft = verdict is Step.MARK_READY
-            return MergeStepDue(item, request.at, pinned.pull, Stage.WAITING, is_draft, context.now)
+            return MergeStepDue(
+                item=item,
+                at=request.at,
+                pull=pinned.pull,
+                stage=Stage.WAITING,
+                is_draft=is_draft,
+                judged_at=context.now,
+            )
     return None
 
 

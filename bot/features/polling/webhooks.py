@@ -315,7 +315,14 @@ def _comment(thread: Thread, comment: Written, window: Window) -> Hook:
     is_old = comment.created_at < max(window.commands, thread.arrived)
     listed = is_old and not edited
     unread = edited and not is_old
-    return Hook(name, at or comment.created_at, event, payload, listed, unread)
+    return Hook(
+        name=name,
+        at=at or comment.created_at,
+        event=event,
+        payload=payload,
+        listed=listed,
+        unread=unread,
+    )
 
 
 def _of_item(thread: Thread, name: str | None, at: Instant, payload: Json) -> Hook:

@@ -429,7 +429,12 @@ class Poller(FeatureWorker):
 
     def _work(self, repo: RepoId) -> Import:
         return Import(
-            repo, self._context.state.applied, Instant(0), self._context, self._around, self
+            repo=repo,
+            since=self._context.state.applied,
+            changed=Instant(0),
+            context=self._context,
+            around=self._around,
+            way=self,
         )
 
     async def send(self, call: Call) -> Outcome:

@@ -73,7 +73,14 @@ def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -
     known = sessions_at(item, situation.known)
     seed = f"{situation.cause}/{item.repo}/{item.number}/{len(known)}"
     name = SessionId(sha256(seed.encode()).hexdigest()[:8])
-    call = SessionCalled(item, SessionVerb.OPEN, name, by, Strategy(strategy), int(replicas))
+    call = SessionCalled(
+        item=item,
+        verb=SessionVerb.OPEN,
+        session=name,
+        by=by,
+        strategy=Strategy(strategy),
+        replicas=int(replicas),
+    )
     if known and known[0][1].closed is None:
         return _done(call, SessionReply(item, known[0][0], News.EXISTS), situation)
     return _done(call, SessionReply(item, name, News.OPENED), situation)

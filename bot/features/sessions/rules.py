@@ -61,7 +61,14 @@ def _open(call: SessionCalled, state: State, now: Instant) -> Outcome:
     if len(known) >= MOST_SESSIONS:
         return Reason.SESSIONS_FULL
     strategy = old.strategy if old else call.strategy
-    opened = SessionOpened(call.item, call.session, call.by, strategy, call.replicas, call.source)
+    opened = SessionOpened(
+        item=call.item,
+        session=call.session,
+        by=call.by,
+        strategy=strategy,
+        replicas=call.replicas,
+        source=call.source,
+    )
     joined = _join(call, old.participants if old else ())
     return joined if isinstance(joined, Reason) else (opened, *joined)
 

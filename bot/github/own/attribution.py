@@ -227,7 +227,14 @@ def text_in(shown: object) -> Text | None:
         return None
     comment = bool(read.issue_url)
     seal = seal_in((read.body if comment else without_sections(read.body)) or "")
-    return Text(read.user.id, item, read.id, comment, instant(read.created_at), seal)
+    return Text(
+        by=read.user.id,
+        item=item,
+        id=read.id,
+        comment=comment,
+        created=instant(read.created_at),
+        seal=seal,
+    )
 
 
 def item_of(shown: object) -> IssueRef | None:

@@ -66,7 +66,12 @@ class Lookout:
         if own is None or not self._started:
             return None
         return WriterMark(
-            own.took_over(), self._started, own.lot, own.founded, self._date, own.displaced()
+            took_over=own.took_over(),
+            started=self._started,
+            lot=own.lot,
+            founded=own.founded,
+            sent=self._date,
+            displaced=own.displaced(),
         )
 
     def must_give_way(self, other: WriterMark) -> bool:

@@ -57,7 +57,12 @@ def read_writer_mark(body: str, repo: RepoName) -> WriterMark | None:
         return None
     took_over, started, lot, founded, sent, displaced = map(int, numbers.split())
     return WriterMark(
-        Instant(took_over), Instant(started), lot, Instant(founded), Instant(sent), displaced
+        took_over=Instant(took_over),
+        started=Instant(started),
+        lot=lot,
+        founded=Instant(founded),
+        sent=Instant(sent),
+        displaced=displaced,
     )
 
 

@@ -115,4 +115,11 @@ def _seen(comment: ThreadComment) -> SeenComment:
     at = instant(comment.created_at)
     pinned = comment.pin is not None
     edited = comment.updated_at not in (None, comment.created_at)
-    return SeenComment(CommentId(comment.id), at, author, comment.body or "", pinned, edited)
+    return SeenComment(
+        id=CommentId(comment.id),
+        at=at,
+        author=author,
+        body=comment.body or "",
+        pinned=pinned,
+        edited=edited,
+    )

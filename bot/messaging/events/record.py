@@ -46,7 +46,15 @@ class Record:
         other = self.other and _renamed(self.other, state)
         sequence = "{:012}-{:06}".format(*self.position) if visible is None else None
         data = dict(sorted({**change.data, **sums}.items()))
-        return Event(self.id, change.type, self.time, item, other, data, sequence)
+        return Event(
+            id=self.id,
+            type=change.type,
+            time=self.time,
+            item=item,
+            other=other,
+            data=data,
+            sequence=sequence,
+        )
 
 
 def records(
@@ -57,12 +65,12 @@ def records(
         what = (change.type, change.item, change.other, change.through, time)
         ids = (hmac.digest(key, codec.dump((what, n)), "sha256").hex()[:ID_LENGTH] for n in count())
         yield Record(
-            next(one for one in ids if not taken(one)),
-            (step.after.applied, nth),
-            time,
-            change,
-            _item(step, change.item),
-            _item(step, change.other) if change.other else None,
+            id=next(one for one in ids if not taken(one)),
+            position=(step.after.applied, nth),
+            time=time,
+            change=change,
+            item=_item(step, change.item),
+            other=_item(step, change.other) if change.other else None,
         )
 
 

@@ -81,7 +81,15 @@ class Board:
 
     async def _jobs(self, _: Nothing) -> list[JobRow]:
         return [
-            JobRow(job.id, name, job.key, job.state, job.attempts, job.worker, job.reason)
+            JobRow(
+                id=job.id,
+                queue=name,
+                key=job.key,
+                state=job.state,
+                attempts=job.attempts,
+                worker=job.worker,
+                reason=job.reason,
+            )
             for name, dispatcher in self._dispatchers.items()
             for job in await dispatcher.jobs()
         ]

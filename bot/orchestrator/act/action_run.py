@@ -78,7 +78,13 @@ class ActionRun:
         task = self.task
         self.began = True
         begun = Attempting(
-            self.cause, task.id, context.term, task.names, context.now, task.titles, content
+            cause=self.cause,
+            action=task.id,
+            term=context.term,
+            names=task.names,
+            at=context.now,
+            titles=task.titles,
+            content=content,
         )
         await context.propose(begun, self.cause)
         self._still_wanted()

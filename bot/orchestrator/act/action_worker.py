@@ -197,7 +197,14 @@ class ActionWorker:
         known = self._context.state
         settling = pending.settle_at is not None
         background = row_of(task.action).urgency.background
-        run = ActionRun(context, task, pending.cause, settling, background, self._lost)
+        run = ActionRun(
+            context=context,
+            task=task,
+            cause=pending.cause,
+            settling=settling,
+            background=background,
+            lost=self._lost,
+        )
         task = replace(task, send=run.send)
         end: End
         since = context.since
@@ -297,17 +304,17 @@ def _entry(action: ActionId, cause: str, term: Term, end: End) -> Done | Failed 
     match end:
         case Performed():
             return Done(
-                cause,
-                action,
-                term,
-                end.status,
-                end.comment,
-                end.text,
-                end.as_of,
-                end.already,
-                end.twins_removed,
-                end.request_id,
-                end.settle_at,
+                cause=cause,
+                action=action,
+                term=term,
+                status=end.status,
+                comment=end.comment,
+                text=end.text,
+                as_of=end.as_of,
+                already=end.already,
+                twins_removed=end.twins_removed,
+                request_id=end.request_id,
+                settle_at=end.settle_at,
                 details=end.details,
             )
         case Postponed(reason, retry_at, uncertain):
@@ -315,6 +322,14 @@ def _entry(action: ActionId, cause: str, term: Term, end: End) -> Done | Failed 
         case GivenUp(reason, uncertain):
             return Failed(cause, action, reason, None, uncertain)
         case Settled(twins, rewritten, text, as_of):
-            return SettledEntry(cause, action, term, twins, rewritten, text, as_of)
+            return SettledEntry(
+                cause=cause,
+                action=action,
+                term=term,
+                twins_removed=twins,
+                rewritten=rewritten,
+                text=text,
+                as_of=as_of,
+            )
         case _:
             assert_never(end)

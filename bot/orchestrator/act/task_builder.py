@@ -50,12 +50,12 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
     if is_left_to_rival(pending, state):
         return LEFT_TO_RIVAL
     return Task(
-        action,
-        pending.action,
-        repository.snapshot.name,
-        repository.installation,
-        me,
-        state.applied,
+        id=action,
+        action=pending.action,
+        repo=repository.snapshot.name,
+        installation=repository.installation,
+        me=me,
+        as_of=state.applied,
         comment=pending.comment,
         names=pending.names,
         tries=_tries(pending, context, state.let_in(repository.installation)),
@@ -134,13 +134,13 @@ def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
     if since is not None and is_ahead(since, context.now):
         since = context.since
     return Tries(
-        pending.attempts,
-        None if first is None or is_ahead(first, context.now) else first,
-        last,
-        pending.attempting or pending.uncertain,
-        pending.postponed,
-        None if since is None else min(context.now, max(since, let_in, context.since)),
-        happened_before(context.history, pending.cause, context.term, context.since)
+        count=pending.attempts,
+        first=None if first is None or is_ahead(first, context.now) else first,
+        last=last,
+        uncertain=pending.attempting or pending.uncertain,
+        postponed=pending.postponed,
+        since=None if since is None else min(context.now, max(since, let_in, context.since)),
+        unlogged=happened_before(context.history, pending.cause, context.term, context.since)
         if _is_written_once(pending.action)
         else None,
     )

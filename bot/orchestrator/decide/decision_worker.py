@@ -344,11 +344,11 @@ def decision_on(
         return None
     decision = decide(inbound, situation)
     return Decided(
-        cause,
-        reads(state, gathered.wanted),
-        observed,
-        state.policy_hash,
-        RULES_VERSION,
-        decision.facts,
-        decision.actions,
+        cause=cause,
+        based_on=reads(state, gathered.wanted),
+        observed=observed,
+        policy=state.policy_hash,
+        rules=RULES_VERSION,
+        facts=decision.facts,
+        actions=decision.actions,
     )

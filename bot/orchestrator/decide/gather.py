@@ -53,12 +53,12 @@ class Gathered:
     def observed(self, at: Instant) -> Observed:
         """Everything that came from outside the log, as a decision made ``at`` this time stores it."""
         return Observed(
-            at,
-            self.app,
-            self.permissions,
-            self.items,
-            self.overtaken,
-            self.details,
+            at=at,
+            app=self.app,
+            permissions=self.permissions,
+            items=self.items,
+            overtaken=self.overtaken,
+            details=self.details,
         )
 
 
@@ -128,15 +128,15 @@ async def gather(
             found += details
             questions.texts += texts
     return Gathered(
-        state,
-        app,
-        looked,
-        tuple(questions.permissions),
-        tuple(questions.items.values()),
-        frozenset(questions.wanted),
-        questions.overtaken,
-        tuple(questions.texts),
-        Details(*found),
+        state=state,
+        app=app,
+        looked=looked,
+        permissions=tuple(questions.permissions),
+        items=tuple(questions.items.values()),
+        wanted=frozenset(questions.wanted),
+        overtaken=questions.overtaken,
+        texts=tuple(questions.texts),
+        details=Details(*found),
     )
 
 

@@ -86,7 +86,14 @@ async def _look_up_text(
     )
     if asked.app.as_user and not has_rights:
         return None  # It gets no answer.
-    thread = _Item(incoming.origin.item, where, installation, incoming.written_at, asked, asking)
+    thread = _Item(
+        id=incoming.origin.item,
+        home=where,
+        installation=installation,
+        since=incoming.written_at,
+        asked=asked,
+        asking=asking,
+    )
     call = reactions_call(installation, where.name, incoming.origin)
     reactions = await thread.send(call) if call else None
     github_time = date_of(reactions) if reactions else None  # The laptop's clock may be wrong.
@@ -104,7 +111,14 @@ async def _look_up_text(
     replies = await thread.list_replies() if earlier is EarlierAnswer.FAILED else []
     counted = tuple(digest for reply in replies for digest in read_counted(reply))
     hours = Duration(age - age % HOUR)
-    return ReadLate(incoming.origin, hours, earlier, found, lacks_reaction, counted)
+    return ReadLate(
+        origin=incoming.origin,
+        age=hours,
+        earlier=earlier,
+        changes=found,
+        lacks_reaction=lacks_reaction,
+        counted=counted,
+    )
 
 
 async def look_for_answer(kept: KeptAnswer, asked: Asked, asking: Asking) -> ReadLate | None:
@@ -113,7 +127,14 @@ async def look_for_answer(kept: KeptAnswer, asked: Asked, asking: Asking) -> Rea
     if where is None or installation is None:
         return None
     origin = kept.origin
-    thread = _Item(origin.item, where, installation, Instant(0), asked, asking)
+    thread = _Item(
+        id=origin.item,
+        home=where,
+        installation=installation,
+        since=Instant(0),
+        asked=asked,
+        asking=asking,
+    )
     if origin.comment:
         shown = await thread.send(comment_call(installation, where.name, origin))
         if read_comment(shown) is None:

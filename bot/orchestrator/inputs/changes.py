@@ -76,12 +76,12 @@ def changes(inbound: Inbound, before: State, after: State) -> Changes:
     if isinstance(inbound, WorkFailed) and inbound.item is not None:
         swept = (inbound.item,)
     return Changes(
-        before,
-        after,
-        readers(inbound, before, after),
-        faces,
-        tuple(_moved(inbound, before, after, faces)),
-        (*swept, *_spoken_in_again(before, after)),
+        before=before,
+        after=after,
+        readers=readers(inbound, before, after),
+        faces=faces,
+        moved=tuple(_moved(inbound, before, after, faces)),
+        again=(*swept, *_spoken_in_again(before, after)),
     )
 
 

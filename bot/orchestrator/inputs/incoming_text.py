@@ -268,7 +268,11 @@ def brought(inbound: Inbound, text: TextId, app: AppSeen | None) -> IncomingText
         origins = [(Origin(one.id), one.author, one.updated_at) for one in items]
         origins += [(one.origin, one.by, one.at) for one in inbound.texts if one.text == text]
         return next(
-            (IncomingText(at, text, None, by, when, False) for at, by, when in origins), None
+            (
+                IncomingText(origin=at, text=text, before=None, by=by, at=when, commands=False)
+                for at, by, when in origins
+            ),
+            None,
         )
     spoken = _spoken(inbound, State(), UserId(0))
     return next((incoming for incoming in spoken if incoming.text == text), None)
@@ -352,7 +356,17 @@ def _body(
         return ()
     at = item.updated_at
     new = statement is None and item.id not in ENTRIES.of(known)
-    text = IncomingText(origin, item.body, old, by, at, opening, late, owed, unrecorded=new)
+    text = IncomingText(
+        origin=origin,
+        text=item.body,
+        before=old,
+        by=by,
+        at=at,
+        commands=opening,
+        late=late,
+        owed=owed,
+        unrecorded=new,
+    )
     return (replace(text, created=item.created_at) if opening else text,)
 
 

@@ -27,7 +27,12 @@ def texts(page: PageListed) -> list[TextDue]:
     source = page.source
     home = page.source.repository
     assert home is not None, "a page lists one repository"
-    return [TextDue(source, one.origin, one.text, one.by, one.at, home) for one in page.texts]
+    return [
+        TextDue(
+            source=source, origin=one.origin, text=one.text, by=one.by, at=one.at, written_in=home
+        )
+        for one in page.texts
+    ]
 
 
 def removed_after(seen: Index, item: IssueId, known: State) -> bool:

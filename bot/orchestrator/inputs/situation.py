@@ -169,7 +169,14 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
             parse.append((incoming.replaced, None))
     words = grammar_of(known, app, place_of(inbound, known)[0])
     return TextRequest(
-        tuple(sorted(filter(None, read))), tuple(parse), words, spoken, plans, mute, bodies, pulls
+        texts=tuple(sorted(filter(None, read))),
+        parse=tuple(parse),
+        grammar=words,
+        spoken=spoken,
+        plans=plans,
+        mute=mute,
+        bodies=bodies,
+        pulls=pulls,
     )
 
 
@@ -210,7 +217,15 @@ def situation_of(
             heard.append(one)
     lost = edit_conflict.lost(inbound, known, observed.app.user, looked.contents)
     pulls = read_clues(inbound, known, looked.contents, looked.look.grammar) if looked.look else ()
-    return Situation(cause, observed, known, tuple(heard), same, lost, tuple(pulls))
+    return Situation(
+        cause=cause,
+        observed=observed,
+        known=known,
+        heard=tuple(heard),
+        kept=same,
+        lost=lost,
+        pulls=tuple(pulls),
+    )
 
 
 def _same(

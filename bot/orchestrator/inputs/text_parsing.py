@@ -87,4 +87,11 @@ def reading_of(
     statements = read_links(document, grammar, outline, description=description)
     unread = any(not one.inverse for one in statements.unread)
     unknown = tuple(find_unknown_blockers(statements.unread, content, outline))
-    return ParsedText(statements.claims, parse(document, grammar), whole, outline, unread, unknown)
+    return ParsedText(
+        claims=statements.claims,
+        placed=parse(document, grammar),
+        whole=whole,
+        outline=outline,
+        unread=unread,
+        unknown_blockers=unknown,
+    )

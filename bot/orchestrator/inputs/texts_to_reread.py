@@ -58,7 +58,14 @@ def text_at(origin: Origin, state: State) -> TextDue | None:
     if text is None or home.installation is None or state.is_cut_off(home):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, item.author)
-    return TextDue(source, origin, text, item.author, item.updated_at, home.snapshot)
+    return TextDue(
+        source=source,
+        origin=origin,
+        text=text,
+        by=item.author,
+        at=item.updated_at,
+        written_in=home.snapshot,
+    )
 
 
 def linked(repo: RepoId, state: State) -> Iterator[SweepDue]:
@@ -121,4 +128,11 @@ def build_text_due(text: TextId, index: Index, state: State, history: Reading) -
     if home is None or home.installation is None or state.is_cut_off(home):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, NOBODY)
-    return TextDue(source, incoming.origin, text, incoming.by, incoming.at, written_in)
+    return TextDue(
+        source=source,
+        origin=incoming.origin,
+        text=text,
+        by=incoming.by,
+        at=incoming.at,
+        written_in=written_in,
+    )

@@ -61,15 +61,15 @@ def _is_bots_edit_of_comment(written: CommentWritten, known: State) -> bool:
 def _repeat_statement(before: Statement, stated: EvidenceStated) -> EvidenceStated:
     """Return ``before`` with the time of the edit, so that the edit is known to have been read."""
     return EvidenceStated(
-        stated.origin,
-        before.text,
-        before.provenance,
-        stated.at,
-        before.evidence,
-        before.partly,
-        before.missing,
-        before.waits,
-        before.blockers,
+        origin=stated.origin,
+        text=before.text,
+        provenance=before.provenance,
+        at=stated.at,
+        evidence=before.evidence,
+        partly=before.partly,
+        missing=before.missing,
+        waits=before.waits,
+        blockers=before.blockers,
     )
 
 

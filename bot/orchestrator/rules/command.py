@@ -182,7 +182,14 @@ def _submitted(inbound: CommandSubmitted, situation: Situation) -> Decision:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     by = submitter(inbound.by, item.repo, situation)
     where = state.repositories[item.repo].snapshot
-    speaker = Speaker(by, situation.now, TYPED, Origin(item), where, inbound.shown)
+    speaker = Speaker(
+        provenance=by,
+        at=situation.now,
+        text=TYPED,
+        origin=Origin(item),
+        repository=where,
+        shown=inbound.shown,
+    )
     meant = parse_line(inbound.words, name_lookup.grammar_of(state, situation.observed.app, None))
     answered = _answer(meant, speaker, situation)
     return Decision((*answered.facts, OperatorAnswered(_messages((answered,)))))

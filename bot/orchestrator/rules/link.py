@@ -91,15 +91,15 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
             blockers = note_blockers(heard, evidence, where, situation.known)
             incoming = heard.incoming
             stated = EvidenceStated(
-                origin,
-                incoming.text,
-                provenance,
-                incoming.at,
-                evidence,
-                part,
-                missing,
-                waits,
-                blockers,
+                origin=origin,
+                text=incoming.text,
+                provenance=provenance,
+                at=incoming.at,
+                evidence=evidence,
+                partly=part,
+                missing=missing,
+                waits=waits,
+                blockers=blockers,
             )
             stated = keep_dependencies(stated, inbound, situation)
             facts.append(stated)

@@ -125,12 +125,14 @@ def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> I
         record = state.links[one.link]
         done = audience.work.is_met(item, one) or one.item in beside
         yield Dependency(
-            one.item,
-            audience.state_of(one.item),
-            next((proof for proof in record.live if audience.readable(proof.origin.item)), None),
-            done,
-            record.since,
-            closes,
+            item=one.item,
+            state=audience.state_of(one.item),
+            proof=next(
+                (proof for proof in record.live if audience.readable(proof.origin.item)), None
+            ),
+            done=done,
+            since=record.since,
+            closes=closes,
             waived=not done and not audience.work.holds_up(item, one),
             either=record.is_alternative,
         )

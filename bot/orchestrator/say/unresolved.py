@@ -112,7 +112,14 @@ def _in_text(
 
     def at(start: int, end: int, cause: Cause, meant: str | None, *, inverse: bool) -> Unresolved:
         line = source.count("\n", 0, start) + 1
-        return Unresolved(origin, line, source[start:end], cause, meant, inverse)
+        return Unresolved(
+            origin=origin,
+            line=line,
+            words=source[start:end],
+            cause=cause,
+            meant=meant,
+            inverse=inverse,
+        )
 
     found: dict[int, Unresolved] = {}
     for one in statements.unread:

@@ -184,7 +184,14 @@ class CatchUp:
 
     async def _receive(self, cause: str, missed: DeliveryMissed, payload: bytes) -> None:
         """A payload that the endpoint refuses stays missing. Its changes are imported once it expires on GitHub."""
-        sent = Attempt(missed.attempt, missed.delivery, missed.at, missed.event, missed.action, 0)
+        sent = Attempt(
+            id=missed.attempt,
+            delivery=missed.delivery,
+            at=missed.at,
+            event=missed.event,
+            action=missed.action,
+            status=0,
+        )
         try:
             status = await self._take(sent, payload)
         except Outage as outage:

@@ -222,17 +222,17 @@ class Import:
             return not removed_after(batch.seen, item, state) and item not in self.gone
 
         return Batch(
-            batch.seen,
-            [one for one in batch.items if stays(one.item.id)],
-            [one for one in batch.texts if stays(one.origin.item)],
-            [one for one in batch.relations if all(stays(end.id) for end in one.ends)],
-            batch.step,
-            [
+            seen=batch.seen,
+            items=[one for one in batch.items if stays(one.item.id)],
+            texts=[one for one in batch.texts if stays(one.origin.item)],
+            relations=[one for one in batch.relations if all(stays(end.id) for end in one.ends)],
+            step=batch.step,
+            new=[
                 one
                 for one in batch.new
                 if one.place and stays(IssueId(one.place.repo, one.place.number))
             ],
-            [pull for pull in batch.pulls if stays(pull.item)],
+            pulls=[pull for pull in batch.pulls if stays(pull.item)],
         )
 
     def _cause(self, name: str) -> str:

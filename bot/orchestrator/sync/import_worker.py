@@ -74,7 +74,9 @@ class _Work:
         self.progress = progress
         since = context.state.imports[repo]
         changed = context.state.changed.get(repo)
-        self.of = Import(repo, since, changed, context, around, self)
+        self.of = Import(
+            repo=repo, since=since, changed=changed, context=context, around=around, way=self
+        )
         self._importer = Importer(self.of, progress.lists)
         self.calm = Signal(context.scheduler)
         self.moved = context.now

@@ -122,7 +122,12 @@ class Git:
         for number, (key, value) in enumerate(self.settings.items()):
             environment |= {f"GIT_CONFIG_KEY_{number}": key, f"GIT_CONFIG_VALUE_{number}": value}
         child = ChildProcess(
-            (program, *arguments), environment, self.folder, PIPE, PIPE, self.locks
+            command=(program, *arguments),
+            environment=environment,
+            folder=self.folder,
+            output=PIPE,
+            errors=PIPE,
+            descriptors=self.locks,
         )
         await child.start()
         try:

@@ -96,7 +96,16 @@ def fold_to(
             erasing.schedule_words(state, place.origin, key, index)
             _await(state, key, index, place.repo)
         else:
-            apply(state, codec.decode(Entry(index, term, kind, key, payload, at)), key, index)
+            apply(
+                state,
+                codec.decode(
+                    Entry(
+                        index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=at
+                    )
+                ),
+                key,
+                index,
+            )
     return state.persistent(plain)
 
 

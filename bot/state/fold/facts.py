@@ -183,14 +183,14 @@ def _remove_installation(
 
 def _state_evidence(branch: State, fact: EvidenceStated, index: Index, now: Instant) -> None:
     statement = Statement(
-        fact.text,
-        fact.provenance,
-        fact.at,
-        fact.evidence,
-        fact.partly,
-        fact.missing,
-        fact.waits,
-        fact.blockers,
+        text=fact.text,
+        provenance=fact.provenance,
+        at=fact.at,
+        evidence=fact.evidence,
+        partly=fact.partly,
+        missing=fact.missing,
+        waits=fact.waits,
+        blockers=fact.blockers,
     )
     graph.state_evidence(branch, fact.origin, statement, index)
 

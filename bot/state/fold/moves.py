@@ -118,12 +118,12 @@ def _join(branch: State, link: Link, carried: LinkRecord, index: Index) -> None:
     )
     vouched = known.vouched or carried.vouched
     joined = LinkRecord(
-        proofs,
-        known.declaration or carried.declaration,
-        graph.proving(tuple(sorted({*known.declined, *carried.declined})), proofs),
-        vouched and graph.still(vouched, proofs),
-        max(carried.native, known.native, key=attrgetter("heard_at")),
-        carried.unlabelled if known is graph.NO_RECORD else known.unlabelled,
+        proofs=proofs,
+        declaration=known.declaration or carried.declaration,
+        declined=graph.proving(tuple(sorted({*known.declined, *carried.declined})), proofs),
+        vouched=vouched and graph.still(vouched, proofs),
+        native=max(carried.native, known.native, key=attrgetter("heard_at")),
+        unlabelled=carried.unlabelled if known is graph.NO_RECORD else known.unlabelled,
     )
     if joined != known:
         graph.put(branch, link, known, joined, index)

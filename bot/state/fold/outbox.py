@@ -248,7 +248,9 @@ def _keep_own(branch: State, pending: Pending, done: Done, index: Index, now: In
         names = {*pending.names, *(before.names if before and edited else ())}
         as_of = done.as_of or Index(0)
         named = tuple(sorted(names))
-        own = Own(done.comment, done.text, as_of, at, named, details)
+        own = Own(
+            comment=done.comment, text=done.text, as_of=as_of, at=at, names=named, details=details
+        )
         branch.own = branch.own.set(place, own)
     elif stands is False and place in branch.own:
         branch.own = branch.own.delete(place)

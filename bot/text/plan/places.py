@@ -129,7 +129,14 @@ class _Walk:
         self._close(level)
         if level <= LABEL:
             self._topics.enter(level, line)
-        place = Place(line, self._topics.current, tuple(self._open), level, number or "", bool(box))
+        place = Place(
+            line=line,
+            topic=self._topics.current,
+            above=tuple(self._open),
+            level=level,
+            number=number or "",
+            has_box=bool(box),
+        )
         if place.is_listed and not box and is_introduction(line, self._source):
             self._topics.enter(level, line)
         self._open.append(place)

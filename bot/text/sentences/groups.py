@@ -123,7 +123,14 @@ def _group(members: Sequence[Member], text: str) -> Group:
         end = max(end, one.end)
         names = names or isinstance(one, Sighting) or one.mention is not None
     choice = len(members) > 1 and _is_choice(members, text)
-    return Group(members, begin, end, choice, bool(_OR_ELSE.match(text, end)), names)
+    return Group(
+        members=members,
+        begin=begin,
+        end=end,
+        choice=choice,
+        option=bool(_OR_ELSE.match(text, end)),
+        names=names,
+    )
 
 
 def _is_choice(members: Sequence[Member], text: str) -> bool:

@@ -67,17 +67,17 @@ def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound |
     return WorkflowRan(
         collector.source(event),
         RunSnapshot(
-            run.id,
-            run.workflow_id,
-            run.run_number,
-            run.run_attempt,
-            run.head_sha,
-            not of_pull and run.head_branch == repository.default_branch,
-            of_pull,
-            failed,
-            instant(run.updated_at),
-            collector.lay_aside(name, Place(repository.id)) if failed and name else None,
-            RunKind.GATE if is_gate(name) else RunKind.WORKFLOW,
+            id=run.id,
+            workflow=run.workflow_id,
+            number=run.run_number,
+            attempt=run.run_attempt,
+            commit=run.head_sha,
+            on_default=not of_pull and run.head_branch == repository.default_branch,
+            of_pull=of_pull,
+            failed=failed,
+            at=instant(run.updated_at),
+            name=collector.lay_aside(name, Place(repository.id)) if failed and name else None,
+            kind=RunKind.GATE if is_gate(name) else RunKind.WORKFLOW,
             began=instant(run.run_started_at) if failed and run.run_started_at else Instant(0),
         ),
         tuple(
@@ -187,7 +187,17 @@ def _check_ended(collector: TextCollector, event: CheckRunEvent) -> Inbound | No
         check.check_suite is not None and check.check_suite.head_branch == home.default_branch
     )
     at = instant(check.completed_at)
-    run = RunSnapshot(check.id, 0, check.id, 1, check.head_sha, on_default, False, failed, at)
+    run = RunSnapshot(
+        id=check.id,
+        workflow=0,
+        number=check.id,
+        attempt=1,
+        commit=check.head_sha,
+        on_default=on_default,
+        of_pull=False,
+        failed=failed,
+        at=at,
+    )
     began = instant(check.started_at) if failed and check.started_at else Instant(0)
     return _reported(collector, event, replace(run, kind=RunKind.CHECK, began=began), check.name)
 
@@ -197,7 +207,17 @@ def _status_set(collector: TextCollector, event: StatusEvent) -> Inbound | None:
         return None
     on_default = Tip(event.repository.default_branch, Commit(event.sha)) in event.branches
     at = instant(event.updated_at)
-    run = RunSnapshot(event.id, 0, event.id, 1, event.sha, on_default, False, failed, at)
+    run = RunSnapshot(
+        id=event.id,
+        workflow=0,
+        number=event.id,
+        attempt=1,
+        commit=event.sha,
+        on_default=on_default,
+        of_pull=False,
+        failed=failed,
+        at=at,
+    )
     return _reported(collector, event, replace(run, kind=RunKind.STATUS), event.context)
 
 

@@ -105,14 +105,14 @@ def _installation_changed(
     elif change is not InstallationChange.REPOSITORIES:
         added = event.repositories or ()
     return InstallationChanged(
-        Source(collector.delivery, installation, None, actor(event.sender)),
-        installation,
-        account,
-        change,
-        tuple(listed(one, account.id) for one in added),
-        tuple(RepoId(one.id) for one in removed),
-        event.installation.suspended_at is not None,
-        event.installation.changed_at,
+        source=Source(collector.delivery, installation, None, actor(event.sender)),
+        installation=installation,
+        account=account,
+        change=change,
+        added=tuple(listed(one, account.id) for one in added),
+        removed=tuple(RepoId(one.id) for one in removed),
+        suspended=event.installation.suspended_at is not None,
+        at=event.installation.changed_at,
     )
 
 

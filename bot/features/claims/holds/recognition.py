@@ -36,7 +36,12 @@ def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
     facts: list[Fact] = []
     if (asked := details.get(QuestionRead)) is not None:
         fact = QuestionRecognised(
-            item, asked.by, asked.text, asked.not_planned, comment.id, comment.created_at
+            item=item,
+            by=asked.by,
+            text=asked.text,
+            not_planned=asked.not_planned,
+            comment=comment.id,
+            at=comment.created_at,
         )
         facts.append(fact)
     if (ended := details.get(EndRead)) is not None:

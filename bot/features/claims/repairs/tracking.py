@@ -124,7 +124,13 @@ def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
             key = f"review:{review.id}"
             heads = _heads(pull.id, inbound.commit, at, state)
             request = Request(
-                key, situation.now, heads, reviewer.id, review.id, at, by_agent=reviewer.bot
+                key=key,
+                at=situation.now,
+                heads=heads,
+                reviewer=reviewer.id,
+                review=review.id,
+                written=at,
+                by_agent=reviewer.bot,
             )
             return replace(judged, requests=(*judged.requests, request))
         case ItemWritten(item=pull, head=str(head)):

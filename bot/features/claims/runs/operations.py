@@ -21,7 +21,13 @@ RUNNER = Right.RUNNER
 
 ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _runs(bot).enroll, AGAIN)
 IS_PLAN = Operation(
-    "runs.is_plan", types.IsPlan, bool, lambda bot: _runs(bot).is_plan, READS, RUNNER, slow=True
+    name="runs.is_plan",
+    params=types.IsPlan,
+    result=bool,
+    handler=lambda bot: _runs(bot).is_plan,
+    effect=READS,
+    right=RUNNER,
+    slow=True,
 )
 INSPECT = Operation(
     "runs.inspect",
@@ -36,33 +42,67 @@ TOGETHER = Operation(
     "runs.together", types.Together, str, lambda bot: _runs(bot).choose_together, AGAIN
 )
 NEXT = Operation(
-    "runs.next", types.Next, types.NextResult, lambda bot: _runs(bot).next, AGAIN, RUNNER
+    name="runs.next",
+    params=types.Next,
+    result=types.NextResult,
+    handler=lambda bot: _runs(bot).next,
+    effect=AGAIN,
+    right=RUNNER,
 )
 PREVIEW = Operation(
-    "runs.preview",
-    types.Next,
-    types.Preview,
-    lambda bot: _runs(bot).preview,
-    READS,
-    RUNNER,
+    name="runs.preview",
+    params=types.Next,
+    result=types.Preview,
+    handler=lambda bot: _runs(bot).preview,
+    effect=READS,
+    right=RUNNER,
     slow=True,
 )
 BEAT = Operation(
-    "runs.beat", types.Beat, types.BeatResult, lambda bot: _runs(bot).beat, AGAIN, RUNNER
+    name="runs.beat",
+    params=types.Beat,
+    result=types.BeatResult,
+    handler=lambda bot: _runs(bot).beat,
+    effect=AGAIN,
+    right=RUNNER,
 )
-END = Operation("runs.end", types.End, types.EndResult, lambda bot: _runs(bot).end, AGAIN, RUNNER)
+END = Operation(
+    name="runs.end",
+    params=types.End,
+    result=types.EndResult,
+    handler=lambda bot: _runs(bot).end,
+    effect=AGAIN,
+    right=RUNNER,
+)
 BASE = Operation(
-    "runs.base", types.BaseReport, bool, lambda bot: _runs(bot).note_base, AGAIN, RUNNER
+    name="runs.base",
+    params=types.BaseReport,
+    result=bool,
+    handler=lambda bot: _runs(bot).note_base,
+    effect=AGAIN,
+    right=RUNNER,
 )
 SIBLINGS = Operation(
-    "runs.siblings",
-    types.ListSiblings,
-    types.Siblings,
-    lambda bot: _runs(bot).siblings,
-    READS,
-    RUNNER,
+    name="runs.siblings",
+    params=types.ListSiblings,
+    result=types.Siblings,
+    handler=lambda bot: _runs(bot).siblings,
+    effect=READS,
+    right=RUNNER,
 )
 LIST = Operation(
-    "runs.list", types.List, types.Listing, lambda bot: _runs(bot).listing, READS, RUNNER
+    name="runs.list",
+    params=types.List,
+    result=types.Listing,
+    handler=lambda bot: _runs(bot).listing,
+    effect=READS,
+    right=RUNNER,
 )
-SET = Operation("runs.set", types.Set, types.ProfileRow, lambda bot: _runs(bot).set, AGAIN, RUNNER)
+SET = Operation(
+    name="runs.set",
+    params=types.Set,
+    result=types.ProfileRow,
+    handler=lambda bot: _runs(bot).set,
+    effect=AGAIN,
+    right=RUNNER,
+)

@@ -122,8 +122,25 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
         return _asked(call, need, call.by, item)
     number = run.attempts[-1].number + 1 if run.attempts else 1
     why = tuple(flaws(call.pull, state)) if call.pull else ()
-    attempt = Attempt(number, profile, slot, budget.limits["slots"], Index(0), now, why)
-    booking = Booking(item, Index(0), call.runner, slot, call.digest, call.lasting, now, turn=turn)
+    attempt = Attempt(
+        number=number,
+        profile=profile,
+        slot=slot,
+        slots=budget.limits["slots"],
+        token=Index(0),
+        began=now,
+        repairs=why,
+    )
+    booking = Booking(
+        item=item,
+        token=Index(0),
+        runner=call.runner,
+        slot=slot,
+        digest=call.digest,
+        lasting=call.lasting,
+        seen=now,
+        turn=turn,
+    )
     most_time, most_cost = budget.allowance(run)
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
     booking = replace(booking, shares_pull=shares_pull)
@@ -202,7 +219,15 @@ def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
     pull = call.pull if call.ending is Ending.PULL_REQUEST else None
     broke_off = call.broke_off and pull is not None
     return AttemptEnded(
-        booking.item, call.profile, call.token, call.ending, time, cost, estimated, pull, broke_off
+        item=booking.item,
+        profile=call.profile,
+        token=call.token,
+        ending=call.ending,
+        time=time,
+        cost=cost,
+        estimated=estimated,
+        pull=pull,
+        broke_off=broke_off,
     )
 
 

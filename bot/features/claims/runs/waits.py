@@ -56,7 +56,14 @@ def update_backoffs(
     faults = max((backoff.faults for backoff in own), default=0)
     repo = None if ending is Ending.NO_PROGRAM else booking.item.repo
     since = min((backoff.since for backoff in own if backoff.cause in BASE_FAULTS), default=now)
-    new = Backoff(booking.runner, repo, ending, faults + 1, compute_next_try(faults, now), since)
+    new = Backoff(
+        runner=booking.runner,
+        repo=repo,
+        cause=ending,
+        faults=faults + 1,
+        until=compute_next_try(faults, now),
+        since=since,
+    )
     return (*others, new)[-KEPT_BACKOFFS:]
 
 

@@ -81,7 +81,14 @@ class TeamInput:
         )
         if policy_barrier(item, state):
             barred |= {one.profile.name for one in self.candidates if one.profile.name[0] != "@"}
-        return Task(name, str(item.repo), skills, rank, offered_to(item, state), barred)
+        return Task(
+            name=name,
+            repository=str(item.repo),
+            skills=skills,
+            rank=rank,
+            offered=offered_to(item, state),
+            barred=barred,
+        )
 
     def distances(self) -> Distances:
         """Repositories with a confirmed link between their items are neighbours."""

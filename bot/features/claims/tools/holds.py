@@ -53,7 +53,13 @@ class HoldTools:
         token = token_of(caller, item, asked.token)
         sees = tuple(sorted(caller.sees))
         call = BlockCalled(
-            item, caller.holder, token, blocker, provenance, sees, note.id if note else None
+            item=item,
+            by=caller.holder,
+            token=token,
+            blocker=blocker,
+            provenance=provenance,
+            sees=sees,
+            text=note.id if note else None,
         )
         if refusal := await self._decide(caller, call, note):
             return refusal
@@ -75,7 +81,14 @@ class HoldTools:
         notified = await _with_rights(caller, [*named.values()][:MOST_NOTIFIED], item)
         text = self._calls.text(words, item)
         own = token_of(caller, item, token)
-        call = AskCalled(item, caller.holder, own, text.id, notified, not_planned)
+        call = AskCalled(
+            item=item,
+            by=caller.holder,
+            token=own,
+            text=text.id,
+            notified=notified,
+            not_planned=not_planned,
+        )
         if refusal := await self._decide(caller, call, text):
             return refusal
         until = "confirms that it is not planned" if not_planned else "answers; `inbox` tells you"

@@ -81,4 +81,11 @@ class AgentRegistry:
     def _row(self, agent: Agent, tokens: set[str]) -> AgentRow:
         confirmed = agent.user is None or user_of(agent, self.access.state()) is not None
         names = tuple(map(str, agent.repositories))
-        return AgentRow(agent.name, names, agent.user, agent.bot, confirmed, agent.name in tokens)
+        return AgentRow(
+            name=agent.name,
+            repositories=names,
+            user=agent.user,
+            bot=agent.bot,
+            confirmed=confirmed,
+            has_token=agent.name in tokens,
+        )

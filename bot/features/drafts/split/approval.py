@@ -95,7 +95,12 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
         return SplitRefused(name, tuple(mistakes[:NAMED]))
     approver = without_local_login(by)
     split = SplitApproved(
-        draft.item, name, approved.body, approver, found.parts, found.dependencies
+        item=draft.item,
+        draft=name,
+        body=approved.body,
+        provenance=approver,
+        parts=found.parts,
+        dependencies=found.dependencies,
     )
     if draft.item in masters(situation.known):
         return (split,)
@@ -124,7 +129,17 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
             by, writable = await _writable(sorted(repos), asked, asking)
             mistakes += await _check_issues_are_on(parts, asked, asking)
             named = (*mistakes, *ticked.mistakes)[:NAMED]
-            found.append(SplitRead(name, draft.body, parts, named, by, writable, dependencies))
+            found.append(
+                SplitRead(
+                    draft=name,
+                    body=draft.body,
+                    parts=parts,
+                    mistakes=named,
+                    by=by,
+                    writable=writable,
+                    dependencies=dependencies,
+                )
+            )
     return tuple(found), ()
 
 
@@ -161,12 +176,12 @@ def _parts(
     )
     parts = tuple(
         Part(
-            one.issue.key,
-            one.repo,
-            one.after,
-            one.waits_for,
-            tuple(sorted(read.unticked.intersection(written[one.issue.key].needs))),
-            tuple(sorted({starts[n] for n in written[one.issue.key].lines if n in starts})),
+            key=one.issue.key,
+            repo=one.repo,
+            after=one.after,
+            waits_for=one.waits_for,
+            unticked=tuple(sorted(read.unticked.intersection(written[one.issue.key].needs))),
+            lines=tuple(sorted({starts[n] for n in written[one.issue.key].lines if n in starts})),
         )
         for one in verified.issues
     )
@@ -199,7 +214,16 @@ def _proposed(read: comment.Read) -> Iterator[ProposedIssue]:
     inherited = inherit_needs({issue.key: issue.needs for issue in read.issues}, absent)
     for one in read.issues:
         needs = inherited[one.key]
-        yield ProposedIssue(one.key, one.repository, one.title, one.body, one.skills, needs, "", ())
+        yield ProposedIssue(
+            key=one.key,
+            repository=one.repository,
+            title=one.title,
+            body=one.body,
+            skills=one.skills,
+            needs=needs,
+            quote="",
+            lines=(),
+        )
 
 
 def _starts(plan: IssueId, state: State, words: Mapping[TextId, str]) -> dict[str, int]:

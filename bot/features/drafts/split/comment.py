@@ -185,7 +185,15 @@ def _issue(key: str, titles: list[str], blocks: list[list[str]]) -> Written | st
         fields[place] = tuple(filter(None, map(str.strip, value.split(","))))
     repository, skills, needs, lines = (fields.get(place, ()) for place in range(4))
     title = quoted[2] if (quoted := _CODE.fullmatch(titles[0])) else titles[0]
-    return Written(key, " ".join(title.split()), ", ".join(repository), skills, needs, lines, body)
+    return Written(
+        key=key,
+        title=" ".join(title.split()),
+        repository=", ".join(repository),
+        skills=skills,
+        needs=needs,
+        lines=lines,
+        body=body,
+    )
 
 
 def _cut(lines: list[str]) -> tuple[list[str], str]:

@@ -46,14 +46,14 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
     unticked = [issue for issue in shown.unticked_issues if issue.title]
     issues = tuple(
         ProposedIssue(
-            issue.key,
-            issue.repository,
-            issue.title,
-            issue.body,
-            issue.skills,
-            issue.needs,
-            quotes.get(issue.key, issue.title),
-            tuple(ids[number] for number in issue.lines if number in ids),
+            key=issue.key,
+            repository=issue.repository,
+            title=issue.title,
+            body=issue.body,
+            skills=issue.skills,
+            needs=issue.needs,
+            quote=quotes.get(issue.key, issue.title),
+            lines=tuple(ids[number] for number in issue.lines if number in ids),
         )
         for issue in (*shown.issues, *unticked)
     )

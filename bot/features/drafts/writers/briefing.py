@@ -72,14 +72,14 @@ def brief(
         for place, entry in enumerate(planned, start=1)
     )
     return Brief(
-        purpose,
-        item,
-        audience.short(item),
-        plain(audience.title_words(item) or "", WORDS_LIMIT),
-        where.visibility,
-        audience.language,
-        tuple(theory),
-        tuple(_work(id_, one, item, audience) for one, id_ in ids.items()),
+        purpose=purpose,
+        target=item,
+        ref=audience.short(item),
+        title=plain(audience.title_words(item) or "", WORDS_LIMIT),
+        visibility=where.visibility,
+        language=audience.language,
+        theory=tuple(theory),
+        work=tuple(_work(id_, one, item, audience) for one, id_ in ids.items()),
         omitted=len(entries) - len(planned) + len(linked) - len(kept),
     )
 
@@ -107,12 +107,12 @@ def _work_of_lines(item: IssueId, text: str, audience: Audience) -> dict[int, tu
 def _theory(place: int, entry: Entry, ids: Known, items: Sequence[IssueId]) -> TheoryFact:
     under = None if entry.under is None else FactId(f"T{entry.under + 1}")
     return TheoryFact(
-        FactId(f"T{place}"),
-        _KINDS[entry.kind],
-        entry.words,
-        entry.ticked,
-        tuple(dict.fromkeys(ids[one] for one in items if one in ids)),
-        under,
+        id=FactId(f"T{place}"),
+        kind=_KINDS[entry.kind],
+        words=entry.words,
+        ticked=entry.ticked,
+        refers=tuple(dict.fromkeys(ids[one] for one in items if one in ids)),
+        under=under,
     )
 
 
@@ -128,14 +128,14 @@ def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkF
     link = _tie(one, item, audience)
     body = audience.words(known.body) if known is not None and known.body is not None else None
     return WorkFact(
-        id_,
-        one,
-        audience.short(one),
-        plain(audience.title_words(one) or "", WORDS_LIMIT),
-        known.state if known is not None else ItemState.OPEN,
-        link.relation,
-        link.source == item,
-        audience.state.repositories[one.repo].snapshot.visibility,
+        id=id_,
+        item=one,
+        ref=audience.short(one),
+        title=plain(audience.title_words(one) or "", WORDS_LIMIT),
+        state=known.state if known is not None else ItemState.OPEN,
+        relation=link.relation,
+        inverse=link.source == item,
+        visibility=audience.state.repositories[one.repo].snapshot.visibility,
         pull_request=known is not None and known.kind is ItemKind.PULL_REQUEST,
         body=plain(body or "", WORDS_LIMIT),
         not_planned=ending(one, audience.state) is Why.NOT_PLANNED,

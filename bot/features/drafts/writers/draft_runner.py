@@ -219,7 +219,15 @@ class DraftRunner(DraftWriter):
             return self._context.scheduler.start(self._book(booking), persistent=True)
 
         reservation = Reservation(lambda: self._reserved.pop(name, None), lambda: self._renew(name))
-        job = Job(name, made, done, allowance, draft.anew or draft.unasked, reservation, book)
+        job = Job(
+            draft=name,
+            brief=made,
+            done=done,
+            allowance=allowance,
+            automatic=draft.anew or draft.unasked,
+            reservation=reservation,
+            book=book,
+        )
         job = dataclasses.replace(job, ask=ask) if ask else job
         finished = await self._context.crews.run(job, stepped)
         for step in steps:

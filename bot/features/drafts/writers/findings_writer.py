@@ -118,7 +118,14 @@ class FindingsWriter(DraftWriter):
             return NotesRead(name, item, None, unheard=unheard), ()
         body = salted(words, self._around.salt(), place_of(name, item))
         extends = section.draft if section else None
-        return NotesRead(name, item, body.id, tuple(quotes), extends, unheard), (body,)
+        return NotesRead(
+            draft=name,
+            item=item,
+            body=body.id,
+            quotes=tuple(quotes),
+            extends=extends,
+            unheard=unheard,
+        ), (body,)
 
     def _sessions(self, draft: Draft, earlier: str) -> list[tuple[SessionId, Session]]:
         """The waiting sessions, oldest first. On request, also the current one and all that have no part yet."""

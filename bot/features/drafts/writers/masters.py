@@ -56,7 +56,17 @@ def progress(item: IssueId, audience: Audience) -> Progress:
     needed = (one.item for one in audience.work.dependencies(item) if one.item not in work)
     over = (one for one in needed if ending(one, state) not in (None, Why.UNMERGED))
     ended = (*finished, *dropped, *over)
-    return Progress(status, done, total, blockers, finished, dropped, left, tasks, ended)
+    return Progress(
+        status=status,
+        done=done,
+        total=total,
+        blockers=blockers,
+        finished=finished,
+        dropped=dropped,
+        left=left,
+        tasks=tasks,
+        ended=ended,
+    )
 
 
 def linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:

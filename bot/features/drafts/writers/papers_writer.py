@@ -44,7 +44,9 @@ class PapersWriter(DraftWriter):
             context.warn(f"draft {name}: {service} is away: {why}")
         outcome = await self._outcome(item, made)
         body = salted(made.text, self._around.salt(), Place(item.repo, item.number))
-        report = PapersChecked(name, item, outcome, body.id, read, not made.away)
+        report = PapersChecked(
+            draft=name, item=item, outcome=outcome, body=body.id, stamp=read, complete=not made.away
+        )
         await self._report(report, (body,))
 
     def _may_send(self, item: IssueId) -> bool:

@@ -155,7 +155,15 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
     title = audience.title_words(pinned.pull) or ""
     section = "pull" if is_pull(pinned.pull, audience) else "issues"
     url = f"{audience.pages}/{ref.repo}/{section}/{ref.number}"
-    return Row(str(ref), title, url, pinned.head, pinned.base, stage, str(note))
+    return Row(
+        item=str(ref),
+        title=title,
+        url=url,
+        head=pinned.head,
+        base=pinned.base,
+        stage=stage,
+        note=str(note),
+    )
 
 
 def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:

@@ -64,7 +64,14 @@ class SessionTools:
         strategy = Strategy(asked.sync_strategy or Strategy.EVENTUAL)
         await commit_call(
             self._calls,
-            SessionCalled(item, SessionVerb.OPEN, new, caller.holder, strategy, asked.replicas),
+            SessionCalled(
+                item=item,
+                verb=SessionVerb.OPEN,
+                session=new,
+                by=caller.holder,
+                strategy=strategy,
+                replicas=asked.replicas,
+            ),
         )
         name, session = _named(caller, asked.item)
         message = f"Session {name} is open for {caller.name(item)}."

@@ -144,7 +144,9 @@ def _insertion(reader: Reader, flags: int, client: int, clock: int) -> Insertion
         return Insertion(client, clock, 1, _note(reader, key) if sort == _VALUE else None, key)
     text = reader.string() if sort == _TEXT else None
     length = reader.number() if text is None else units(text)
-    return Insertion(client, clock, length, text, None, left, right)
+    return Insertion(
+        client=client, clock=clock, length=length, content=text, key=None, left=left, right=right
+    )
 
 
 def _note(reader: Reader, key: str) -> Note:

@@ -145,7 +145,14 @@ class RunService:
             call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
             new = rules.reported(call, booking, caller.state, caller.ports.now())
             self._report(
-                Report(booking.item, token, new.time, new.cost, asked.output, asked.fingerprints)
+                Report(
+                    item=booking.item,
+                    token=token,
+                    time=new.time,
+                    cost=new.cost,
+                    output=asked.output,
+                    fingerprints=asked.fingerprints,
+                )
             )
             if _is_news(booking, new) and not _interruption(caller, booking):
                 await self._calls.decide(call)
@@ -221,13 +228,13 @@ class RunService:
             stop = _interruption(caller, booking) or await self._overtaken(caller, booking)
             ending = stop[0] if stop else ending
         call = EndCalled(
-            item,
-            profile,
-            booking.token,
-            ending,
-            round(asked.seconds * 1000),
-            cost_of(asked.dollars),
-            IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
+            item=item,
+            profile=profile,
+            token=booking.token,
+            ending=ending,
+            time=round(asked.seconds * 1000),
+            cost=cost_of(asked.dollars),
+            pull=IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
             broke_off=asked.broke_off,
             given_back=_find_attempts(caller, asked.give_back),
         )

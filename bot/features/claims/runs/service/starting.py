@@ -233,7 +233,14 @@ class Starter:
                 secret = new_token()
                 time = time_until_lost(booking, now)
                 await self._calls.decide(
-                    BeatCalled(item, profile, booking.token, time, None, digest_of(secret))
+                    BeatCalled(
+                        item=item,
+                        profile=profile,
+                        token=booking.token,
+                        time=time,
+                        cost=None,
+                        digest=digest_of(secret),
+                    )
                 )
                 if resumed := self._job(caller, job, secret):
                     return replace_struct(resumed, resumed=True)
@@ -300,7 +307,15 @@ class Starter:
         run = prepare_run(item, pull, caller.state, caller.ports.now())
         need = choice.budget.need(run, turn=pull is not None)
         texts = question_for(self._calls, caller, item, need)
-        call = StartCalled(item, caller.holder, asked.runner, choice.declared, lasting, "", pull)
+        call = StartCalled(
+            item=item,
+            by=caller.holder,
+            runner=asked.runner,
+            declared=choice.declared,
+            lasting=lasting,
+            digest="",
+            pull=pull,
+        )
         call = replace(
             call, closed=choice.closed, plan=choice.issue or choice.plan, skills=choice.skills
         )
