@@ -32,11 +32,11 @@ from tests.choice import left_out
 from tests.cluster import etcd_servers
 from tests.conformance.github_schema import Conformance
 from tests.conformance.observer import GitHubObserver
+from tests.data_folders import CONFORMANCE
 from tests.lab.simulation.tally import PROPERTY, told
 from tests.messaging import redis_servers
 from tests.pauses import shorten_pauses_of_uvicorn
 
-CONFORMANCE = "ECOS_CONFORMANCE_DATA"
 STATE = "XDG_STATE_HOME"
 LONG = os.environ.get("ECOS_LONG") == "1"
 # The environment passes the drawn seed on to the other test processes.

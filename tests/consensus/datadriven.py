@@ -1,14 +1,12 @@
 """Files of cases in etcd/raft's format: a command with arguments, maybe input, four dashes, what must come out."""
 
-import os
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-import pytest
+from tests.data_folders import require_outside_data
 
-CONFORMANCE = "ECOS_CONFORMANCE_DATA"
 _PART = re.compile(r"([\w-]+)(?:=(\([^)]*\)|\"[^\"]*\"|[^\s]+))?|(\"[^\"]*\"|[^\s]+)")
 
 
@@ -26,12 +24,7 @@ class Case:
 
 def folder(name: str) -> Path:
     """Skips, and says so, where the files are not at hand."""
-    data = os.environ.get(CONFORMANCE)
-    if data is None or not (path := Path(data, "raft", name)).is_dir():
-        pytest.skip(
-            f"etcd/raft's {name} cases are not here: {CONFORMANCE} names no folder with them"
-        )
-    return path
+    return require_outside_data(f"raft/{name}")
 
 
 def cases(file: Path) -> Iterator[Case]:

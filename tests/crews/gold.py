@@ -3,7 +3,6 @@
 Plans and labels are model-written. Two more plans lie beside the checkout, where there are any.
 """
 
-import os
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -26,13 +25,13 @@ from bot.vocabulary import (
     RepoId,
     Visibility,
 )
-from tests.conftest import CONFORMANCE
+from tests.data_folders import OWN_DATA
 
 OTHERS = ("SECRET", "CACHE")
 """Repositories that plans name and that have no work."""
 OWN = sorted(Path(__file__).parent.joinpath("labelled").glob("*.yaml"))
-FILES = [*OWN, *sorted(Path(os.environ.get(CONFORMANCE, "/nowhere"), "plans").glob("*.yaml"))]
-REAL_SHAPED = sorted(Path(os.environ.get(CONFORMANCE, "/nowhere")).glob("plans/real-shaped/*.yaml"))
+FILES = [*OWN, *sorted(OWN_DATA.glob("plans/*.yaml"))]
+REAL_SHAPED = sorted(OWN_DATA.glob("plans/real-shaped/*.yaml"))
 GIVEN_UP = {
     "agreement": {"Leases for": ["FLUENCE#16"]},
     "equipages": {"Approbation": ["KIVA#13"]},

@@ -142,8 +142,6 @@ def assert_about(
 )
 def test_words_alone_find_most_pairs(files: list[Path], precision: float, recall: float) -> None:
     """Our own plans have work that was written to be mistaken for a line's."""
-    if not files:
-        pytest.skip("these plans lie beside the checkout")
     total = sum((counted(load(file)) for file in files), Counter[str]())
 
     assert total["right"] >= precision * (total["right"] + total["wrong"])

@@ -10,11 +10,12 @@ import pytest
 from bot.lab.sandbox.wire import Observer
 from bot.log.ledger import Ledger
 from tests.cli.living import sandbox
+from tests.data_folders import OWN_DATA
 from tests.end_to_end.process import ecos, serving
 
 pytestmark = pytest.mark.anyio
 
-OLDER = Path(__file__).parents[1] / "promises/ledgers/8268549-drafting.tar.xz"
+OLDER = OWN_DATA / "ledgers/8268549-drafting.tar.xz"
 """Its snapshot and its decisions are of an earlier version: today's can neither load nor repeat them."""
 
 

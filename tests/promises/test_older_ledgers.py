@@ -1,7 +1,6 @@
 """What an earlier version stored is opened whole: by the terminal, and by a bot that goes on with it."""
 
 import json
-import os
 import sqlite3
 import tarfile
 from collections.abc import Iterable, Iterator
@@ -20,7 +19,7 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
 from bot.state import snapshot
 from tests.cli.living import STORY, lived_in, sandbox, settled
-from tests.conftest import CONFORMANCE
+from tests.data_folders import OWN_DATA
 from tests.end_to_end.process import ecos, serving
 from tests.promises.told import told
 
@@ -41,8 +40,8 @@ ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
 POLLED = [name for name in LEFT if name.startswith("0a5284c1")]
 """Left by a bot with a user's token. They have claims, questions, runs and a split."""
-LEDGERS = Path(__file__).parent / "ledgers"
-"""What each release itself told of them: its ``ecos status --json``, and ``told.py`` run in a checkout of it."""
+LEDGERS = OWN_DATA / "ledgers"
+"""The archives, and what each release told of them: its ``ecos status --json``, and the output of ``told.py``."""
 
 
 def marked(names: Iterable[str]) -> list[object]:
@@ -59,11 +58,7 @@ def left(request: pytest.FixtureRequest) -> str:
 @pytest.fixture
 def data(left: str, tmp_path: Path) -> Path:
     """The folder as it was left, for a bot to go on in."""
-    packed = Path(os.environ.get(CONFORMANCE, ""), "ledgers", f"{left}.tar.gz")
-    if CONFORMANCE not in os.environ or not packed.exists():
-        pytest.skip(
-            f"no ledger of an earlier version: {CONFORMANCE} names no folder with {packed.name}"
-        )
+    packed = LEDGERS / f"{left}.tar.gz"
     with tarfile.open(packed) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         archive.extractall(tmp_path)

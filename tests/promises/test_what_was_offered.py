@@ -5,7 +5,6 @@ More may be offered than its list says. What is offered today is asked of ecos i
 
 import inspect
 import json
-import os
 import re
 import tomllib
 from collections.abc import AsyncIterator, Callable
@@ -50,7 +49,7 @@ from bot.running import Running
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
 from tests.cli.living import Life, lived_in, sandbox, settled
-from tests.conftest import CONFORMANCE
+from tests.data_folders import OWN_DATA
 from tests.end_to_end.demo.test_demo_of_pbft import FIELDS as FIELDS_WITH_PBFT
 from tests.end_to_end.demo.test_demo_of_replicas import FIELDS as FIELDS_WITH_REPLICAS
 from tests.end_to_end.process import ecos as run
@@ -58,7 +57,7 @@ from tests.programs import free_ports
 
 pytestmark = pytest.mark.anyio
 
-STORY = Path(__file__).parents[1] / "stories/every-key.yml"
+STORY = OWN_DATA / "stories/every-key.yml"
 """It uses all that the page about stories offered, and is played and audited by ``tests/cli/lab/test_stories.py``."""
 ABSENT = {404, 405}
 VALUES = {
@@ -370,13 +369,7 @@ async def offered(line: str, bot: Live | None = None) -> bool:
 @pytest.fixture
 def lines() -> list[str]:
     """What the releases offered, a line for each thing."""
-    folder = Path(os.environ.get(CONFORMANCE, ""))
-    lists = [folder / f"offered-{release}.txt" for release in ("8268549", "72cb5ce3", "0a5284c1")]
-    for kept in lists:
-        if CONFORMANCE not in os.environ or not kept.exists():
-            pytest.skip(
-                f"no list of what was offered: {CONFORMANCE} names no folder with {kept.name}"
-            )
+    lists = (OWN_DATA / "offered").glob("*.txt")
     return sorted({line for kept in lists for line in kept.read_text("utf-8").splitlines()})
 
 

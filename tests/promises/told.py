@@ -1,7 +1,7 @@
 """What a ledger tells of links and of the sections that ecos keeps, as lines to read and to compare.
 
 Run by itself, it prints them: ``python tests/promises/told.py LEDGER``. It may use only what ``8268549`` has, too, for
-that version wrote the files in ``ledgers/`` with it.
+that version wrote the files in ``tests/data/ledgers/`` with it.
 """
 
 import sys

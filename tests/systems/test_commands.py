@@ -1,7 +1,6 @@
 """What a user of one machine does, with the installed programs."""
 
 import json
-import os
 import re
 import subprocess
 import sys
@@ -13,6 +12,8 @@ import pytest
 
 from bot.config.crews import crew_python
 from tests.crews.provider import Provider
+from tests.data_folders import require_outside_data
+from tests.recorded_github import serve_recording
 from tests.systems.conftest import GitHub, Running, User, free_port, sandbox
 
 pytestmark = pytest.mark.long
@@ -30,16 +31,10 @@ def test_the_second_name_is_the_same_program_and_names_itself(user: User) -> Non
 
 
 def test_a_scan_of_recorded_repositories(user: User) -> None:
-    folder = Path(os.environ.get("ECOS_CONFORMANCE_DATA", "absent"))
-    data, tool = folder / "real/bitcoin-core.json.gz", folder / "../tools/recorded_github.py"
-    if not (data.exists() and tool.exists()):
-        pytest.skip("ECOS_CONFORMANCE_DATA has no recorded repositories, or no tool beside them")
-    server = subprocess.Popen((sys.executable, tool, data), stdout=subprocess.PIPE)
-    user.stack.enter_context(server)
-    user.stack.callback(server.kill)
-    assert server.stdout is not None
+    data = require_outside_data("real/bitcoin-core.json.gz")
+    github = user.stack.enter_context(serve_recording(data))
     user.environment |= {
-        "ECOS_GITHUB_API_URL": server.stdout.readline().decode().strip(),
+        "ECOS_GITHUB_API_URL": github.url,
         "GH_TOKEN": "any",
     }
 

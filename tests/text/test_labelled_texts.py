@@ -1,16 +1,15 @@
 """What texts state, held to labels; and that it does not depend on what stands around a text."""
 
-import os
 from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 
-from tests.conftest import CONFORMANCE, LONG
+from tests.conftest import LONG
+from tests.data_folders import OWN_DATA
 from tests.text.judge import FOLDER, GRAMMAR, Labelled, labelled, score
 from tests.text.statements import find_links
 
-STORY = Path(os.environ.get(CONFORMANCE, "/nowhere"), "stories", "texts.yml")
+STORY = OWN_DATA / "labelled-texts.yml"
 TEXTS = [one for path in sorted(FOLDER.glob("*.yaml")) for one in labelled(path)]
 
 
@@ -35,8 +34,6 @@ def test_labelled_guesses_are_offered() -> None:
 
 
 def test_texts_of_a_story_are_judged_as_well() -> None:
-    if not STORY.is_file():
-        pytest.skip("the story of labelled texts is not here")
     right, found, wanted = score([*labelled(STORY)])
 
     assert right / found >= 0.98

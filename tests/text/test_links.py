@@ -1,6 +1,5 @@
 """What the real master issue says, and how much of it is kept as evidence."""
 
-import os
 from pathlib import Path
 
 import pytest
@@ -11,6 +10,7 @@ from bot.text.markdown.reader import read
 from bot.text.mentions import read_reference
 from bot.text.relations import grammar
 from bot.vocabulary import Relation
+from tests.data_folders import require_outside_data
 from tests.text.statements import find_links
 
 GRAMMAR = grammar(aliases=("wazaa", "ecoystem", "fluence", "devtools", "extension"))
@@ -18,10 +18,7 @@ GRAMMAR = grammar(aliases=("wazaa", "ecoystem", "fluence", "devtools", "extensio
 
 @pytest.fixture
 def ecosystem() -> Path:
-    folder = Path(os.environ.get("ECOS_CONFORMANCE_DATA", ""), "ecosystem")
-    if not (folder / "wazaa-29.md").is_file():
-        pytest.skip("the master issue's text is not here: ECOS_CONFORMANCE_DATA is unset")
-    return folder
+    return require_outside_data("ecosystem")
 
 
 def others(claims: tuple[LinkStatement, ...]) -> list[tuple[Relation, str]]:

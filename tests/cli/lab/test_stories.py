@@ -1,14 +1,13 @@
 """Stories of faults that people met, each played on the sandbox and audited like the demo's."""
 
-import os
 from pathlib import Path
 
 import pytest
 
 from tests.cli.played import play
-from tests.conftest import CONFORMANCE
+from tests.data_folders import OWN_DATA
 
-STORIES = sorted((Path(__file__).parents[2] / "stories").glob("*.yml"))
+STORIES = sorted(OWN_DATA.glob("stories/*.yml"))
 LONGER = (
     *("adopt-cannot-be-undone", "bot-activity-hides-signal", "claim-ends-unannounced"),
     *(
@@ -21,7 +20,6 @@ LONGER = (
         "sessions",
     ),
 )
-SHARED = ("adopt-by-edit", "moved-commands", "rename", "reselect")
 
 
 @pytest.mark.parametrize(
@@ -32,12 +30,4 @@ SHARED = ("adopt-by-edit", "moved-commands", "rename", "reselect")
     ],
 )
 def test_the_story_holds(story: Path, tmp_path: Path) -> None:
-    assert play(tmp_path, story).audit().failures == ()
-
-
-@pytest.mark.parametrize("name", SHARED)
-def test_the_shared_story_holds(name: str, tmp_path: Path) -> None:
-    story = Path(os.environ.get(CONFORMANCE, ""), "stories", f"{name}.yml")
-    if not story.is_file():
-        pytest.skip(f"no {story.name}: {CONFORMANCE} names no folder with stories")
     assert play(tmp_path, story).audit().failures == ()

@@ -1,44 +1,31 @@
 """A scan of answers that were recorded on github.com, if they are at hand."""
 
-import os
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-import httpx
 import pytest
 
 from tests.cli.scan.conftest import Shell
 from tests.cli.scan.hub import contents
+from tests.data_folders import require_outside_data
+from tests.recorded_github import RecordedGitHub, serve_recording
 
 pytestmark = pytest.mark.long
 
 
 @pytest.fixture
-def recorded() -> Iterator[str]:
-    """The address of their server."""
-    folder = Path(os.environ.get("ECOS_CONFORMANCE_DATA", "absent"))
-    data, tool = folder / "real/bitcoin-core.json.gz", folder / "../tools/recorded_github.py"
-    if not (data.exists() and tool.exists()):
-        pytest.skip("ECOS_CONFORMANCE_DATA has no recorded repositories, or no tool beside them")
-    with subprocess.Popen(
-        (sys.executable, tool, data), stdout=subprocess.PIPE, text=True
-    ) as server:
-        assert server.stdout is not None
-        try:
-            yield server.stdout.readline().strip()
-        finally:
-            server.terminate()
+def recorded() -> Iterator[RecordedGitHub]:
+    data = require_outside_data("real/bitcoin-core.json.gz")
+    with serve_recording(data) as github:
+        yield github
 
 
-def test_what_a_scan_costs(recorded: str, run: Shell) -> None:
+def test_what_a_scan_costs(recorded: RecordedGitHub, run: Shell) -> None:
     def requests() -> int:
-        asked: dict[str, int] = httpx.get(f"{recorded}/_requests", trust_env=False).json()
-        assert asked["all"] == sum(count for what, count in asked.items() if what.startswith("GET"))
-        return asked["all"]
+        assert set(recorded.methods) == {"GET"}
+        return len(recorded.methods)
 
-    run.variables["ECOS_GITHUB_API_URL"] = recorded
+    run.variables["ECOS_GITHUB_API_URL"] = recorded.url
 
     first, counts = run.scan("bitcoin-core"), [requests()]
     size = sum(one.stat().st_size for one in Path(".ecos").rglob("*"))

@@ -1,7 +1,5 @@
 """Updates across master issues, summaries and changelogs: from the change or the command to the section."""
 
-import os
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -10,6 +8,7 @@ from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
 from bot.text.section import section_in
 from bot.vocabulary import DAY, HOUR, Visibility
+from tests.data_folders import require_outside_data
 from tests.replica.harness import ReplicaHarness, place, policy
 from tests.replica.virtual import Course
 
@@ -219,9 +218,7 @@ def test_it_is_proposed_once_wherever_the_replica_dies() -> None:
 
 
 def test_the_real_plan_in_french() -> None:
-    path = Path(os.environ.get("ECOS_CONFORMANCE_DATA", "")) / "ecosystem/wazaa-29.md"
-    if not path.exists():
-        pytest.skip("ECOS_CONFORMANCE_DATA is not set")
+    path = require_outside_data("ecosystem/wazaa-29.md")
     harness = linked(path.read_text(), language="fr")
     close(harness, work(harness, "Performance benchmarks: load testing"))
     section = approved(close(harness))
