@@ -10,7 +10,7 @@ from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from socket import socket
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import apsw
 from prometheus_client import CollectorRegistry
@@ -25,13 +25,7 @@ from bot.api.mcp_route import McpEndpoint
 from bot.api.operation import Parts
 from bot.api.operator import Operator, carry_out
 from bot.api.routes import Router, messaging_routes, routes
-from bot.cluster.group import policy
 from bot.cluster.group.ownership import refuse_alone
-from bot.cluster.group.service import GroupService
-from bot.cluster.group.status import GroupMeters
-from bot.cluster.untrusted.service import PbftService
-from bot.cluster.untrusted.status import DropMeters
-from bot.cluster.untrusted.times import Times
 from bot.config.folder import own_writes_in, replica_id, sessions_in
 from bot.config.messaging import CREWS, IMPORTS
 from bot.config.settings import Settings
@@ -96,6 +90,11 @@ from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookSettings
 from bot.webhooks.metrics import Meters
 
+if TYPE_CHECKING:
+    from bot.cluster.group.service import GroupService
+    from bot.cluster.untrusted.service import PbftService
+    from bot.cluster.untrusted.times import Times
+
 
 @dataclass(frozen=True, slots=True)
 class Timeouts:
@@ -111,7 +110,8 @@ class Timeouts:
     polling: Polling = Polling()
     slow_polling: Polling | None = SLOW_POLLING
     jobs: QueueLimits = QueueLimits()
-    pbft: Times = field(default_factory=Times)
+    pbft: "Times | None" = None
+    """None stands for the defaults."""
 
 
 def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
@@ -148,7 +148,7 @@ class Opened:
 
 
 def _auth(
-    settings: Settings, pbft: PbftService | None, machine: Callable[[], Instant]
+    settings: Settings, pbft: "PbftService | None", machine: Callable[[], Instant]
 ) -> AppAuth | UserAuth:
     if settings.user is not None:
         return settings.user
@@ -179,15 +179,21 @@ def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None)
 
 def _agreement(
     settings: Settings, ledger: Ledger, timeouts: Timeouts, adapters: Adapters
-) -> tuple[GroupService | PbftService | None, Agreement]:
+) -> "tuple[GroupService | None, PbftService | None, Agreement]":
+    """Return the service of a Raft or etcd group, that of a PBFT group, and the log on which the replicas agree."""
     if settings.pbft is not None:
-        pbft = PbftService(settings.pbft, ledger, settings, adapters.now, timeouts.pbft)
-        return pbft, adapters.agreement(pbft.engine)
+        from bot.cluster.untrusted.service import PbftService
+        from bot.cluster.untrusted.times import Times
+
+        pbft = PbftService(settings.pbft, ledger, settings, adapters.now, timeouts.pbft or Times())
+        return None, pbft, adapters.agreement(pbft.engine)
     if settings.group is not None:
+        from bot.cluster.group.service import GroupService
+
         group = GroupService(settings.group, ledger, settings, adapters.now)
-        return group, group.engine
+        return group, None, group.engine
     refuse_alone(ledger, ledger.path)
-    return None, adapters.agreement(Solo(ledger, replica_id(settings.data_dir), adapters.now))
+    return None, None, adapters.agreement(Solo(ledger, replica_id(settings.data_dir), adapters.now))
 
 
 class Bot:
@@ -204,9 +210,10 @@ class Bot:
         self.ledger = ledger
         self._hook = timeouts.hook
         self.supervisor = Supervisor()
-        self.group, self.agreement = _agreement(settings, ledger, timeouts, adapters)
-        self.member = self.group.member if isinstance(self.group, GroupService) else None
-        self.pbft = pbft = self.group if isinstance(self.group, PbftService) else None
+        trusted_group, pbft, self.agreement = _agreement(settings, ledger, timeouts, adapters)
+        self.group = trusted_group or pbft
+        self.member = trusted_group.member if trusted_group else None
+        self.pbft = pbft
         self.duty = pbft.duty if pbft else Duty.ALL
         self.github = HttpGitHub(
             settings.github_api_url, _auth(settings, pbft, machine), timeout=timeouts.client_timeout
@@ -311,8 +318,12 @@ class Bot:
         self.registry.register(self.replica.meters())
         self.registry.register(self.messaging)
         if self.group is not None:
+            from bot.cluster.group.status import GroupMeters
+
             self.registry.register(GroupMeters(self.group.status))
         if (pbft := self.pbft) is not None:
+            from bot.cluster.untrusted.status import DropMeters
+
             self.registry.register(DropMeters(lambda: pbft.engine.member.dropped))
 
     @property
@@ -367,6 +378,8 @@ class Bot:
         if self.member is None:
             await self.replica.adopt(self.settings.policy)
         else:
+            from bot.cluster.group import policy
+
             await policy.prepare(self.member, self.replica, self.settings.policy)
         await self.replica.upgrade()
 

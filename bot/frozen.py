@@ -42,14 +42,21 @@ else:
 
         def _described(struct: Any) -> type:
             """Add what the functions of ``dataclasses`` read."""
-            fields = [(name, Any) for name in struct.__struct_fields__]
-            body = {"__doc__": "-"}  # else one is made from the signature, which is slow
-            plain = make_dataclass(
-                struct.__name__, fields, namespace=body, init=False, repr=False, eq=False
-            )
-            struct.__dataclass_fields__ = plain.__dataclass_fields__
+            struct.__dataclass_fields__ = _FieldsOnDemand()
             struct.__dataclass_params__ = _Inherited()
             return struct
+
+        class _FieldsOnDemand:
+            """Describes the fields of a struct when they are first asked for, which for most types is never."""
+
+            def __get__(self, instance: object, struct: Any) -> dict[str, Any]:
+                fields = [(name, Any) for name in struct.__struct_fields__]
+                body = {"__doc__": "-"}  # Else one is made from the signature, which is slow.
+                plain = make_dataclass(
+                    struct.__name__, fields, namespace=body, init=False, repr=False, eq=False
+                )
+                struct.__dataclass_fields__ = plain.__dataclass_fields__
+                return plain.__dataclass_fields__
 
         class _Inherited:
             """Read by the standard ``dataclass`` for a type that inherits from a struct."""

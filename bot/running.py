@@ -8,9 +8,8 @@ from functools import partial
 from pathlib import Path
 
 from bot.api.server import Server, listen, url_of
+from bot.api.shared_socket import Shared
 from bot.app import Adapters, Bot, Opened, Timeouts
-from bot.cluster.group import policy
-from bot.cluster.group.local import Shared
 from bot.config.dashboard import key_for
 from bot.config.folder import (
     address_in,
@@ -146,6 +145,7 @@ async def _dashboard(
         bot.group,
         bot.runs.reports,
         settings.policy_file if bot.group is None else None,
+        member=bot.member,
     )
     serving = service.serving(
         settings, parts, bot.meters.connection, bot.supervisor, adapters.dashboard
@@ -184,6 +184,8 @@ def _essential(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:
     if bot.pbft is not None:
         yield "member", bot.pbft.run(bot.claim)
     if bot.member is not None:
+        from bot.cluster.group import policy  # noqa: PLC0415 only a group loads it
+
         yield "member", bot.member.run(bot.replica, bot.prepare)
         yield "policy", policy.keep(bot.member, bot.replica, bot.settings.policy)
         yield "freshness", bot.relay.run()

@@ -1,6 +1,8 @@
 """The replica as a whole, where no smaller part can show it."""
 
 import asyncio
+import subprocess
+import sys
 from itertools import count
 from pathlib import Path
 
@@ -116,3 +118,14 @@ async def test_a_costly_snapshot_delays_the_next_one_but_not_the_last(
 
     assert last is not None
     assert last.index > first.index
+
+
+def test_one_machine_loads_neither_replication_nor_redis() -> None:
+    program = "import sys, bot.cli.up.together, bot.dashboard.service; print(*sys.modules)"
+    output = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8")
+    engines = [
+        f"bot.{package}.{name}" for package in ("cluster", "consensus") for name in ("raft", "pbft")
+    ]
+    unwanted = (*engines, "bot.cluster.etcd", "bot.cluster.mesh", "redis", "pycrdt")
+
+    assert [module for module in output.split() if module.startswith(unwanted)] == []

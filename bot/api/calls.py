@@ -3,12 +3,12 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 
 from bot.api.caller import caller_of, claims_of
 from bot.api.masking import mask_incoming
 from bot.api.operation import Operation, Params, Parts, Result, Right
 from bot.errors import Outage, UserMistake
+from bot.frozen import dataclass
 from bot.messaging.access import Access
 from bot.messaging.group import BRIEFLY, commit
 from bot.orchestrator.runtime.ports import Ports

@@ -2,10 +2,10 @@
 
 import re
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 
 from bot.api.passage import Passage, Passages
 from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.github import changes, reader
 from bot.github.changes import ChangedComment
 from bot.github.objects import NOBODY, Account, actor, instant

@@ -9,7 +9,6 @@ state, and ``pyproject.toml`` pins uvicorn.
 
 import asyncio
 from collections.abc import Callable
-from dataclasses import dataclass
 from http import HTTPStatus
 from time import monotonic
 from typing import Any
@@ -19,6 +18,7 @@ from uvicorn.protocols.utils import ClientDisconnected
 from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIOProtocol
 from uvicorn.server import ServerState
 
+from bot.frozen import dataclass
 from bot.system.files import open_file_limit
 from bot.webhooks.client_limits import RETRY_AFTER, Quota, address_of
 

@@ -4,7 +4,6 @@ import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
-from dataclasses import dataclass
 from time import monotonic
 
 from starlette.requests import Request
@@ -15,6 +14,7 @@ from bot.api.connection import STREAMS
 from bot.api.http import ADVICE, catch_up, while_connected
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
+from bot.frozen import dataclass
 from bot.messaging.access import Access
 from bot.messaging.bus.port import BATCH
 from bot.messaging.events.event import Event, types_named

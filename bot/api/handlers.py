@@ -3,7 +3,6 @@
 import asyncio
 import uuid
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
 from typing import Any
 
 from bot.api import arguments as types
@@ -11,6 +10,7 @@ from bot.api.arguments import ActResult, JobId, JsonObject, Named, TokenRow
 from bot.api.caller import Caller
 from bot.api.operator import NO_ACT
 from bot.errors import BrokenInvariant, Outage, UserMistake
+from bot.frozen import dataclass
 from bot.github.registration import ask, may_ask
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus

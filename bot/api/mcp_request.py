@@ -3,11 +3,11 @@
 import json
 from base64 import b64decode
 from collections.abc import Mapping
-from dataclasses import dataclass
 from typing import Any
 
 from bot.api.arguments import JsonObject
 from bot.config.values import quoted
+from bot.frozen import dataclass
 from bot.messaging.jsonrpc import INVALID, NOT_JSON, WRONG_PARAMS
 
 WITH_HANDSHAKE = ("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05")

@@ -1,7 +1,6 @@
 """Which path leads to which handler. Contains no other logic."""
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
@@ -13,6 +12,7 @@ from bot.api.health import Health
 from bot.api.operation import Operation
 from bot.api.operator import Operator
 from bot.api.rpc.server import Endpoint, Run
+from bot.frozen import dataclass
 from bot.messaging.service import Messaging
 from bot.webhooks.endpoint import WebhookEndpoint
 

@@ -13,8 +13,19 @@ from typing import TYPE_CHECKING
 import click
 
 from bot import __version__
-from bot.cli.index import ABOUT, COMMENT, COMPLETING, ENTRIES, EVERYDAY, GROUPS, LOST_ITEM, TOOL
+from bot.cli.index import (
+    ABOUT,
+    COMMENT,
+    COMPLETING,
+    ENTRIES,
+    EVERYDAY,
+    GROUPS,
+    LOST_ITEM,
+    TOOL,
+    Entry,
+)
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
+from bot.system.optional_packages import hide_packages
 from bot.system.terminal import is_closed_pipe, prepare_streams, program_name, renamed
 
 if TYPE_CHECKING:
@@ -28,6 +39,7 @@ MISUSED = 2
 BROKEN = 70
 INTERRUPTED = 130
 WIDTH = 100
+_SERVERS = ("serve", "executor")
 _WITHOUT_LOGS = (TOOL, ABOUT)
 """These modules log nothing, and the logging library takes longer to import than they run."""
 
@@ -49,7 +61,7 @@ class Commands(click.Group):
 
             command = tool_command(cmd_name)
         elif entry.module != COMMENT:
-            command = getattr(import_module(entry.path), f"{cmd_name}_command")
+            command = _import_command(entry)
         if command is None:
             from bot.cli.plans.comment_commands import catalogue_command  # noqa: PLC0415
 
@@ -88,6 +100,15 @@ class Commands(click.Group):
         found = (one for one in ENTRIES.values() if one.name.startswith(incomplete))
         names = [CompletionItem(one.name, help=one.summary) for one in found]
         return names + click.Command.shell_complete(self, ctx, incomplete)
+
+
+def _import_command(entry: Entry) -> click.Command:
+    """Import the module of ``entry``, and return its command."""
+    # httpx and structlog load these packages if they find them, which a server never needs.
+    with hide_packages(("rich", "pygments") if entry.name in _SERVERS else ()):
+        module = import_module(entry.path)
+    command: click.Command = getattr(module, f"{entry.name}_command")
+    return command
 
 
 def _styled(text: str, *, fg: str | None = None, bold: bool = False, dim: bool = False) -> str:

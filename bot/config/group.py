@@ -1,12 +1,12 @@
 """Reads the file of one member of a group, and the names and addresses that people type."""
 
 import re
-from dataclasses import dataclass
 from pathlib import Path
 
 from bot.config.document import Entry, read_document
 from bot.config.values import http_address, quoted
 from bot.errors import Misconfigured
+from bot.frozen import dataclass
 from bot.vocabulary import Index, ReplicaId
 
 

@@ -7,8 +7,6 @@ from pathlib import Path
 
 from bot.config.document import Entry, read_document
 from bot.config.group import GroupFile, address_in, like, read_group_file, rows_of
-from bot.consensus.pbft.committee import EXECUTOR
-from bot.consensus.pbft.ed25519 import public_key
 from bot.consensus.quorum import NodeId
 from bot.vocabulary import Index
 
@@ -58,6 +56,8 @@ class PbftFile:
 
     @property
     def executes(self) -> bool:
+        from bot.consensus.pbft.committee import EXECUTOR  # noqa: PLC0415 only a PBFT member loads it
+
         return self.me == EXECUTOR
 
 
@@ -91,6 +91,8 @@ def read_member_file(path: Path) -> GroupFile | PbftFile:
             "does not fit the rest of this file: undo the edit; only addresses may be changed"
         )
     key = bytes.fromhex(like(rows["signing_key"], _KEY))
+    from bot.consensus.pbft.ed25519 import public_key  # noqa: PLC0415 only a PBFT member loads it
+
     own = (rows["name"].value, public_key(key))
     me = next((nth for nth, one in enumerate(members) if (one.name, one.public_key) == own), None)
     if me is None:

@@ -1,11 +1,11 @@
 """The configuration files in repositories: ``ecosystem.yml`` of an owner, and ``.github/ecos.yml`` of a repository."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
 from bot.config.document import Entry, Mistake, parse_document
 from bot.config.file_keys import NOWHERE, FileKeys
 from bot.config.plain_text import NotText, decoded
+from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.policy import PATHS, Alias, ConfigFile, FileKind, FileSettings
 from bot.vocabulary import RepoName

@@ -2,11 +2,11 @@
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
 from pathlib import Path
 
 from bot.config.messaging import QUEUES
 from bot.config.research import ARXIV_API, CROSSREF_API
+from bot.frozen import dataclass
 
 USER_TOKENS = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"

@@ -4,11 +4,9 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from bot.api.calls import Calls
-from bot.cluster.group.service import GroupService
-from bot.cluster.untrusted.service import PbftService
 from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import Habits
 from bot.features.claims.runs.service.reports import Reports
@@ -20,6 +18,11 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, Permission, RepoId
+from bot.webhooks.endpoint import Lag
+
+if TYPE_CHECKING:
+    from bot.cluster.group.service import GroupService
+    from bot.cluster.untrusted.service import PbftService
 
 Data = dict[str, Any]
 """Only what JSON can hold."""
@@ -43,10 +46,12 @@ class Parts:
     sessions: Sessions
     pages: str
     messaging: Messaging | None = None
-    group: GroupService | PbftService | None = None
+    group: "GroupService | PbftService | None" = None
     reports: Reports = field(default_factory=Reports)
     policy_file: Path | None = None
     """The file whose changes the bot follows."""
+    member: Lag | None = None
+    """The member of a Raft or etcd group, which answers on a shared socket only once it has copied the log."""
     _kept: dict[object, object] = field(default_factory=dict)
 
     @property

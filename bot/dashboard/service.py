@@ -11,8 +11,7 @@ from socket import socket
 
 from bot.api.connection import Limits, usual_limits
 from bot.api.server import Server, listen, url_of
-from bot.cluster.group.local import Shared
-from bot.cluster.group.service import GroupService
+from bot.api.shared_socket import Shared
 from bot.config.dashboard import HOST, PORT
 from bot.config.settings import Settings
 from bot.dashboard.page import Parts
@@ -46,8 +45,8 @@ async def serving(
     with shared.dup() if shared else listen(own.host, own.port, f"{HOST}, {PORT}") as listening:
         answering = supervisor.start(
             "dashboard",
-            Shared(listening, "").serve(server, parts.group.member)
-            if shared and isinstance(parts.group, GroupService)
+            Shared(listening, "").serve(server, parts.member)
+            if shared and parts.member
             else server.serve(sockets=[listening]),
         )
         sys.setswitchinterval(SWITCH)

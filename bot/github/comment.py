@@ -1,7 +1,6 @@
 """One comment, review or review comment: its path, and its text. Like :mod:`bot.github.reader`."""
 
-from dataclasses import dataclass
-
+from bot.frozen import dataclass
 from bot.github.objects import Comment, Shape, instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import if_present, repository_path

@@ -6,7 +6,8 @@ Stores bytes, not objects: they take less memory, and nobody can change them.
 
 from collections import OrderedDict
 from collections.abc import Hashable, Mapping
-from dataclasses import dataclass
+
+from bot.frozen import dataclass
 
 
 @dataclass(frozen=True, slots=True)

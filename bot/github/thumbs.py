@@ -3,9 +3,9 @@
 https://docs.github.com/rest/reactions/reactions#list-reactions-for-an-issue-comment
 """
 
-from dataclasses import dataclass
 from datetime import datetime
 
+from bot.frozen import dataclass
 from bot.github.objects import GHOST, Account, Named, actor, instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import parsed, repository_path

@@ -3,10 +3,10 @@
 import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
 
 from bot.config.values import quoted
 from bot.errors import Outage, UserMistake
+from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.port import GitHub
 from bot.messaging.label_names import LabelNames

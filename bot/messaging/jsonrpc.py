@@ -2,10 +2,10 @@
 
 import json
 import zlib
-from dataclasses import dataclass
 from typing import Any
 
 from bot.config.messaging import LONGEST_REQUEST
+from bot.frozen import dataclass
 from bot.record.plain import to_plain
 from bot.vocabulary import Duration
 

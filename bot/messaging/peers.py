@@ -1,10 +1,10 @@
 """The interface through which the members of a group talk. ``mesh`` implements it with TLS."""
 
 from collections.abc import Awaitable, Callable, Collection, Mapping
-from dataclasses import dataclass
 from typing import Protocol
 
 from bot.errors import Misconfigured
+from bot.frozen import dataclass
 from bot.vocabulary import ReplicaId
 
 MESSAGE_LIMIT = 64 * 1024 * 1024

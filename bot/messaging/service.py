@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -14,6 +13,7 @@ from prometheus_client.registry import Collector
 from bot.config.folder import events_in
 from bot.config.messaging import QUEUES
 from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.log.history import Reading
 from bot.log.port import Log
 from bot.messaging.access import Access

@@ -3,6 +3,7 @@
 import re
 from enum import Enum
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import folded
 
 LONGEST = 120
@@ -117,11 +118,11 @@ _CITING = _words(
 _LONGEST_LABEL = 4
 """The most words of a line that is a label even without a colon."""
 
-_NUMBERING = re.compile(r"^\W*(?:[0-9][0-9.]*\)?|[IVX]+[.)])\s+")
-_INTRODUCTION = re.compile(
+_NUMBERING = compile_lazily(r"^\W*(?:[0-9][0-9.]*\)?|[IVX]+[.)])\s+")
+_INTRODUCTION = compile_lazily(
     rf"^(?:[#*_].{{1,{LONGEST}}}|.{{1,{LONGEST}}}(?::\s?|(?=\n[-=]{{3}})))$", re.MULTILINE
 )
-_COLUMN = re.compile(
+_COLUMN = compile_lazily(
     r"^[#*]+\W{0,9}(?:in progress|done|backlog|to ?do|ready|en cours|[àa] faire)\W{0,9}$",
     re.IGNORECASE | re.MULTILINE,
 )

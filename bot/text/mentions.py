@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from bot import frozen
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import Line
 from bot.text.relations import Grammar
 
@@ -65,7 +66,7 @@ KIND = (
 )
 """What an item is called between the name of its repository and its number: ``WAZAA Master Issue #29``."""
 
-_WORDS = re.compile(
+_WORDS = compile_lazily(
     rf"""
       (?P<url> (?<![A-Za-z0-9+.-]) (?:[A-Za-z][A-Za-z0-9+.-]{{1,31}}://|www\.) [^\s<>\x00-\x02]+ )
     | {_BEFORE} (?: (?P<owner>{_OWNER}) / )? (?P<repo>{_ALIAS}) (?P<gap>{_GAP}?) \#(?P<named>{_NUMBER})
@@ -75,13 +76,13 @@ _WORDS = re.compile(
     """,
     re.VERBOSE,
 )
-_CALLED = re.compile(rf"{_BEFORE}(?P<name>{_ALIAS}|\x01)(?:['’]s)?{_GAP}{KIND}{_GAP}\Z")
-_KIND_ENDS = re.compile(rf"(?i:ue|ic|et|[pm]r|st|ll|ug|re|se|nt|te|al|le){_GAP}\Z")
-_ITEM = re.compile(
+_CALLED = compile_lazily(rf"{_BEFORE}(?P<name>{_ALIAS}|\x01)(?:['’]s)?{_GAP}{KIND}{_GAP}\Z")
+_KIND_ENDS = compile_lazily(rf"(?i:ue|ic|et|[pm]r|st|ll|ug|re|se|nt|te|al|le){_GAP}\Z")
+_ITEM = compile_lazily(
     rf"(?i:https?)://(?P<host>[^/\s@]+)/(?P<owner>{_OWNER})/(?P<repo>{_REPO})/(?:issues|pull)/"
     r"(?P<number>[1-9][0-9]{0,9})(?=[/?#]|$)"
 )
-_SIGN = re.compile(
+_SIGN = compile_lazily(
     r"#[1-9]|-(?<=[gG][hH]-)[1-9]|/(?:(?<=issues/)|(?<=pull/)|(?<=\\/))[1-9]|&(?:#|sol;)"
 )
 """``#1``, ``GH-1``, ``issues/1`` and ``pull/1``; in the address of a link also with an escape or an entity."""

@@ -4,8 +4,8 @@ A wrong pair would hide open work, so all words of the shorter text must occur i
 """
 
 import re
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.text.relations import folded
 from bot.text.words import keys
 

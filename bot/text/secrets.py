@@ -9,36 +9,37 @@ from collections.abc import Iterable, Iterator, Mapping
 from urllib.parse import quote, unquote
 
 from bot.text.fingerprints import Fingerprint, take_fingerprints
+from bot.text.lazy_pattern import compile_lazily
 
 MASK = "***"
 SHORTEST = 8
 
-_SECRET_NAME = re.compile(
+_SECRET_NAME = compile_lazily(
     r"(?:KEY|TOKEN|SECRET|CREDENTIAL|(?<!BY)(?<!COM)PASS(?:WORD|WD|PHRASE|CODE)?"
     r"|AUTH(?:ORIZATION)?|COOKIE|_PWD|_PAT|_MDP|DE_PASSE)S?(?![A-Z])",
     re.IGNORECASE,
 )
-_SETTING_NAME = re.compile(
+_SETTING_NAME = compile_lazily(
     r"(?<![A-Z])(?:(?:MAX|MIN)_(?:[A-Z]+_)?TOKENS|PUBLIC_KEY|FILE|PATH|DIR|SOCK|URL|URI|ENDPOINT|HOST"
     r"|DOMAIN|NAME|USER|USERNAME|EMAIL|TYPE|MODE|METHOD|SCHEME|PROVIDER|BACKEND|ALGORITHM|PREFIX"
     r"|SCOPES?|ISSUER|AUDIENCE|REGION|ENV|LIMIT|BUDGET|TTL|TIMEOUT|MS|SECONDS)$",
     re.IGNORECASE,
 )
 """The end of a name that is only about a secret, such as ``KEY_FILE`` or ``AUTH_MODE``."""
-_NAMED_VALUE = re.compile(
+_NAMED_VALUE = compile_lazily(
     r"""(?<![\w-])([\w-]++)(?=["']?[ \t]*[:=][ \t]*(?:"([^"\n]*)"|'([^'\n]*)'"""
     r"""|((?:Bearer |Basic )?[^\s"',;&]{1,4096})))"""
 )
 """In JSON, headers, a query or a connection string."""
-_LOGIN = re.compile(r"://([^\s/:]*)(?::([^\s/]*))?@")
+_LOGIN = compile_lazily(r"://([^\s/:]*)(?::([^\s/]*))?@")
 _SHORTEST_TOKEN_AS_USER = 20
-_NO_PART_OF_KEY = re.compile(r'-----|"?[\w-]+"?:\s')
-_LOCATION = re.compile(
+_NO_PART_OF_KEY = compile_lazily(r'-----|"?[\w-]+"?:\s')
+_LOCATION = compile_lazily(
     r"(?:~|\.\.?|[A-Za-z]:|\\|/[A-Za-z][a-z]{2,}|\{\w+\})[/\\].*|[\w./\\-]+\.(?:pem|key|json|txt)"
     r"|\w+://[\w.:-]+(?:/[\w.-]{0,15})*|\$?\{(?:env:|file:)?[\w./~-]+\}|\$[A-Z_]+"
 )
 """A path, a plain address, or a reference to a variable."""
-_COMMON_WORD = re.compile(
+_COMMON_WORD = compile_lazily(
     "true|false|none|null|empty|unset|undefined|enabled|disabled|optional|required|default|anonymous"
     "|no|not|needed|used|unused|ignored|set|a|any|anything|whatever|something|real|my|your|here|for"
     "|change|changeme|changeit|replace|me|in|dummy|fake|mock|example|sample|placeholder|insecure|x+"
@@ -48,7 +49,7 @@ _COMMON_WORD = re.compile(
     "|vllm|openai|anthropic|gateway|postgres|postgresql|mysql|mongodb|redis|rabbitmq|minioadmin|abc"
     "|mot|de|passe|motdepasse|aucune?|inutile|cl[eé]|votre|ici|exemple|factice|"
 )
-_FILLER_DIGITS = re.compile(r"(?<!\d)(?:\d{1,4}|0?123456?7?8?9?0?|\d0+)$")
+_FILLER_DIGITS = compile_lazily(r"(?<!\d)(?:\d{1,4}|0?123456?7?8?9?0?|\d0+)$")
 
 _FORMS = tuple(
     # A pattern that begins with fixed characters is searched many times faster.
@@ -72,13 +73,13 @@ _FORMS = tuple(
 )
 _BREAK = r"""(?:[\s"',>#]|\\[rn]|\+\s){0,200}+"""
 """Between the lines of a key, also where that is quoted or in source code."""
-_PRIVATE_KEY = re.compile(
+_PRIVATE_KEY = compile_lazily(
     r"-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY(?: BLOCK)?-----"
     rf"(?:{_BREAK}(?:Proc-Type|DEK-Info|Version|Comment): [^\n\\]{{0,100}}+){{0,4}}+"
     rf"(?:{_BREAK}[A-Za-z0-9+/=]{{40,}}+)++"
     rf"(?:(?:{_BREAK}[A-Za-z0-9+/=]++){{0,2}}{_BREAK}-----END [A-Z0-9 ]{{1,40}}-----)?"
 )
-_EXAMPLE = re.compile(
+_EXAMPLE = compile_lazily(
     r"example|placeholder|your[_-]?(?:api|key|token)|x{8}|0{16}|_16C7e42F292c6912E7710c8",
     re.IGNORECASE,
 )

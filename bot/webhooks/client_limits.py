@@ -1,9 +1,10 @@
 """How much of the server one client may use, and all clients together."""
 
 from collections.abc import Collection
-from dataclasses import dataclass
 from ipaddress import IPv6Network
 from typing import Protocol, TypeVar
+
+from bot.frozen import dataclass
 
 Peer = tuple[str, int | None] | None
 """Address and port of one end of a connection, as ASGI has them."""

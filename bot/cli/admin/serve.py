@@ -9,11 +9,11 @@ from pathlib import Path
 import click
 import structlog
 
+from bot.api.shared_socket import Shared
 from bot.app import Adapters, Bot
 from bot.cli.client.service import as_whom
 from bot.cli.client.supervised import end_with_parent, supervised
 from bot.cli.terminal import pass_settings
-from bot.cluster.group.local import Shared
 from bot.config.dashboard import addresses
 from bot.config.folder import make_folder
 from bot.config.group import GroupFile

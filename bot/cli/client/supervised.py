@@ -7,7 +7,7 @@ import time
 from collections.abc import Sequence
 from threading import Thread
 
-from bot.cluster.group.local import Shared
+from bot.api.shared_socket import Shared
 from bot.errors import Misconfigured
 
 STOP_S = 15.0

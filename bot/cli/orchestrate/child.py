@@ -12,9 +12,10 @@ from pathlib import Path
 
 import httpx
 
+from bot.api.shared_socket import Shared
 from bot.cli.client import local_bot
 from bot.cli.client.supervised import STOP_S
-from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared
+from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.cluster.group.status import UP, GroupStatus
 from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir

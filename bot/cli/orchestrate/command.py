@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from bot.api.server import listen, url_of
+from bot.api.shared_socket import Shared
 from bot.cli.admin import group
 from bot.cli.admin.group_init import (
     algorithm_of,
@@ -27,7 +28,7 @@ from bot.cli.orchestrate.pbft import PbftSupervisor
 from bot.cli.orchestrate.supervisor import ROUND_S, Supervisor, add
 from bot.cli.output.formatting import show
 from bot.cli.terminal import Terminal
-from bot.cluster.group.local import LocalGroup, Shared
+from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted.founding import check_replicas
 from bot.config.dashboard import HOST, PORT, addresses, key_for

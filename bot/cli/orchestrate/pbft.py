@@ -3,9 +3,9 @@
 import time
 from collections.abc import Mapping, Sequence
 
+from bot.api.shared_socket import Shared
 from bot.cli.orchestrate.child import Child
 from bot.cli.orchestrate.supervisor import LEADERLESS_S, TOO_FEW, Supervisor
-from bot.cluster.group.local import Shared
 from bot.cluster.group.status import summary
 from bot.config.crews import PASSED_ON
 from bot.config.pbft import EXECUTOR_NAME

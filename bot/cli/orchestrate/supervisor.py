@@ -9,12 +9,13 @@ from contextlib import suppress
 import httpx
 
 from bot.api.server import url_of
+from bot.api.shared_socket import Shared
 from bot.cli.admin import group
 from bot.cli.client import local_bot
 from bot.cli.orchestrate.child import Child, RunnerChild
 from bot.cli.orchestrate.folder import most
 from bot.cli.output.formatting import show
-from bot.cluster.group.local import LocalGroup, Shared, local_seats
+from bot.cluster.group.local import LocalGroup, local_seats
 from bot.cluster.group.status import UP, GroupStatus
 from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir

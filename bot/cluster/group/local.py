@@ -1,24 +1,20 @@
 """A group on one machine: its members share a data folder, an address, and the terminal's token."""
 
-import asyncio
 import socket
 from collections.abc import Iterable
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 from secrets import randbelow
 
-from bot.api.server import Server
 from bot.cluster.group.founding import GroupFolder
 from bot.config.folder import LEADER
 from bot.errors import Misconfigured
 from bot.record.group import Seat
-from bot.webhooks.endpoint import Lag
 
 LOOPBACK = "127.0.0.1"
 _PORTS = range(20_000, 32_000)
 """Below those that the system hands out, so that a port stays free while its member is down."""
-_LOOK = 0.02
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,25 +57,3 @@ def local_seats(names: Iterable[str], taken: Iterable[str] = ()) -> list[Seat]:
         raise Misconfigured(f"cannot listen on {LOOPBACK}: the members need a port there")
 
     return [Seat(name, address(), "", (name,)) for name in names]
-
-
-@dataclass(frozen=True, slots=True)
-class Shared:
-    """A socket on which all members accept connections, so a dead or frozen one gets none. Unlike behind a proxy, they
-    see the address of the client. ``token``: the terminal's. ``dashboard``: a second such socket.
-    """
-
-    listening: socket.socket
-    token: str = field(repr=False)
-    dashboard: socket.socket | None = None
-
-    async def serve(self, server: Server, member: Lag | None) -> None:
-        """Until ``server`` is told to exit. A member that still copies the log leaves the requests to the others."""
-        # A connection that stays open would bring its next request to a member that has frozen since.
-        server.config.headers.append(("connection", "close"))
-        while member is not None and member.starting:
-            if server.should_exit:
-                return
-            await asyncio.sleep(_LOOK)
-        with self.listening.dup() as own:
-            await server.serve(sockets=[own])

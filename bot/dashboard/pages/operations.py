@@ -9,8 +9,6 @@ from dataclasses import asdict
 from typing import Any
 
 from bot import __version__
-from bot.cluster.group.status import summary
-from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies
 from bot.dashboard.page import Data, Page, Parts, Request, Viewer, iso
 from bot.dashboard.pages.deliveries import address, may_open, reads_all
 from bot.dashboard.paging import ROWS, paged
@@ -107,6 +105,10 @@ async def _replicas(_: Viewer, request: Request) -> Data:
     own |= {"recorded_at": iso(state.recorded_at), "events_behind": request.parts.feed.behind}
     if group is None:
         return own | {"summary": message("ecos runs as a single replica."), "group": None}
+    # Only a member of a group loads the code of replication.
+    from bot.cluster.group.status import summary  # noqa: PLC0415
+    from bot.cluster.untrusted.advice import HOW_TO_VERIFY, after_lies  # noqa: PLC0415
+
     status = group.status()
     members = [
         asdict(one) | {"repositories": len(one.repositories), "healthy": one.healthy}

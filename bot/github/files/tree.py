@@ -4,8 +4,8 @@ https://docs.github.com/rest/git/trees#get-a-tree. ``contents.py`` reads a singl
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.github.objects import Shape, parse, unexpected
 from bot.github.port import GRAPHQL, Call, Outcome
 from bot.github.reader import good, parsed, repository_path, segment, spoken

@@ -10,8 +10,8 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field, replace
 from enum import Enum
 
+from bot.api.shared_socket import Shared
 from bot.app import Adapters, Timeouts
-from bot.cluster.group.local import Shared
 from bot.config.settings import Settings
 from bot.errors import Outage
 from bot.github.port import Answer, Call, GitHub, Outcome

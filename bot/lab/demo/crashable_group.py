@@ -9,9 +9,10 @@ from functools import partial
 import click
 
 from bot.api.server import listen, url_of
+from bot.api.shared_socket import Shared
 from bot.app import Adapters, Timeouts, open_ledger
 from bot.cluster.group.founding import opening
-from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared, local_seats
+from bot.cluster.group.local import LOOPBACK, LocalGroup, local_seats
 from bot.cluster.group.ownership import assign, new_replica
 from bot.cluster.group.status import GroupStatus
 from bot.config.folder import address_in, ledger_in, local_group_in, make_folder, operator_token

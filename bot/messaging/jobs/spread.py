@@ -1,8 +1,8 @@
 """Which of the workers with a free slot gets a job: one that is named for its repository, then the least busy."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.messaging.bus.queue import Job, JobState
 from bot.vocabulary import ReplicaId
 

@@ -1,10 +1,10 @@
 """Describes pending work: its kind, its age, and why it waits."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from bot.frozen import dataclass
 from bot.log.history import Reading
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.log_text import when

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from bot.text.entries import Outline
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import Document
 from bot.text.order.awaited import Awaited, read_awaited
 from bot.text.order.wording import AFTER
@@ -19,12 +20,12 @@ from bot.text.plan.steps import MARK, read_phase_name
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import Grammar, folded, unaccented
 
-_SIDE_BY_SIDE = re.compile(r"\b(?:user story|parallel\w*|independ\w+|any ?time)\b")
-_STORY = re.compile(r"\buser story\b")
-_ANY_ORDER = re.compile(
+_SIDE_BY_SIDE = compile_lazily(r"\b(?:user story|parallel\w*|independ\w+|any ?time)\b")
+_STORY = compile_lazily(r"\buser story\b")
+_ANY_ORDER = compile_lazily(
     r"\b(?:in any order|in parallel|en parallele|n.importe quel ordre|independ[ae]nte?s?)\b"
 )
-_AWAITED_PHASE = re.compile(
+_AWAITED_PHASE = compile_lazily(
     rf"{AFTER.pattern}[ :]*(?:la |the )?(phase [0-9]{{1,3}})\b(?!\.[0-9])", re.IGNORECASE
 )
 

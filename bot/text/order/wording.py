@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.order.names import Group, Names, Nodes, Pair, read_label
 from bot.text.order.sections import Passage, Section
 
@@ -47,12 +48,12 @@ _PERMISSION = compile_words(
 )
 _CHAINED = compile_words(r" |,? (?:which|qui) ")
 _CHOICE = compile_words(r",? (?:or|ou)\b")
-SENTENCE_END = re.compile(r"(?<=[.;?]) ")
+SENTENCE_END = compile_lazily(r"(?<=[.;?]) ")
 _NEW_SUBJECT = compile_words(
     rf"(?<=[0-9])(?:,|,? (?:and|et)) (?=(?:\w+ )?\S*[0-9] (?:{AFTER.pattern}|before|avant|blocks))"
 )
 """Ends a clause that has its relation already: "A2 needs A1, A4 needs A3", but not "A2 and A3 need A1"."""
-_BEFORE_SUBJECT = re.compile(r"(?:[^:]{0,40}:)?\W*(?:[Ii]l faut )?(?:\w+\W+){0,2}")
+_BEFORE_SUBJECT = compile_lazily(r"(?:[^:]{0,40}:)?\W*(?:[Ii]l faut )?(?:\w+\W+){0,2}")
 
 
 def may_state_dependency(text: str) -> bool:

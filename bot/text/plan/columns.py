@@ -3,26 +3,27 @@
 import re
 from collections.abc import Sequence
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import Line
 from bot.text.plan.places import Cell
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import folded
 
-WORK = re.compile(
+WORK = compile_lazily(
     r"\b(?:actions?|tasks?|taches?|deliverables?|livrables?|steps?|etapes?|work|travail|travaux"
     r"|chantiers?|epics?|prds?|phases?|milestones?|jalons?|lots?|sprints?|to ?do|a faire)\b"
 )
-THING = re.compile(
+THING = compile_lazily(
     r"\b(?:files?|fichiers?|documents?|modules?|components?|composants?|features?|fonctionnalites?"
     r"|items?|changes?|modifications?|story|stories|scripts?|versions?|what|quoi)\b"
 )
 """Such a column is work only under a heading of work."""
-TITLE = re.compile(r"\b(?:title|titre|name|nom|intitule|summary|resume)\b")
-DESCRIPTION = re.compile(r"\b(?:description|contenu|content|objectif|goal|objet)\b")
-STATUS = re.compile(r"\b(?:status|state|statut|etat|done|fait|progress|avancement)\b")
-OWNER = re.compile(r"^\W*(?:owner|assignee|who|by|responsable|qui|par)\W*$")
-REPOSITORY = re.compile(r"^\W*(?:repos?|repository|depots?)\W*$")
-_LABEL = re.compile(r"\W*(?:[^\W\d]{1,9}[ -]?)?[0-9][0-9.]*[a-z]?\W*|\W*\w?\W*")
+TITLE = compile_lazily(r"\b(?:title|titre|name|nom|intitule|summary|resume)\b")
+DESCRIPTION = compile_lazily(r"\b(?:description|contenu|content|objectif|goal|objet)\b")
+STATUS = compile_lazily(r"\b(?:status|state|statut|etat|done|fait|progress|avancement)\b")
+OWNER = compile_lazily(r"^\W*(?:owner|assignee|who|by|responsable|qui|par)\W*$")
+REPOSITORY = compile_lazily(r"^\W*(?:repos?|repository|depots?)\W*$")
+_LABEL = compile_lazily(r"\W*(?:[^\W\d]{1,9}[ -]?)?[0-9][0-9.]*[a-z]?\W*|\W*\w?\W*")
 """A cell that only numbers its row, such as ``EPIC-02``, or has only a sign."""
 
 

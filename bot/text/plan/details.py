@@ -3,8 +3,8 @@
 import re
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from bot.frozen import dataclass
 from bot.text.entries import Entry, EntryKind
 from bot.text.headings import Topic
 from bot.text.markdown.document import Line

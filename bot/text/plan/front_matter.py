@@ -4,7 +4,8 @@ People write them by hand, and often not as valid YAML. So it reads only ``key: 
 """
 
 import re
-from dataclasses import dataclass, field
+
+from bot.frozen import dataclass, field
 
 _BLOCK = re.compile(
     r"^\ufeff?---[ \t]*\r?\n(?P<fields>(?:#.*\n)*[a-z_][\w-]*:.*\n(?:.*\n){0,200}?)---[ \t]*\r?$",

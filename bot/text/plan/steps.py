@@ -6,10 +6,11 @@ plan has no clearer way to list its work, since elsewhere they explain it.
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, field
 from functools import lru_cache
 
+from bot.frozen import dataclass, field
 from bot.text.headings import LONGEST, Topic, topic_of
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns
 from bot.text.plan.front_matter import FrontMatter
 from bot.text.plan.numbering import PHASE
@@ -17,54 +18,56 @@ from bot.text.plan.places import Place
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import folded
 
-_OPEN_MARK = re.compile(r"[⬜☐🔲◻□]|\[[ ~/-]\] ")
-_DONE_MARK = re.compile(r"[✅✔✓☑☒]|\[[xX]\] |:(?:white|heavy)_check_mark:")
-MARK = re.compile(rf"^(?:{_OPEN_MARK.pattern}|{_DONE_MARK.pattern}|[⏳🔄🚧❌🟡🔴🟢])\ufe0f? *")
+_OPEN_MARK = compile_lazily(r"[⬜☐🔲◻□]|\[[ ~/-]\] ")
+_DONE_MARK = compile_lazily(r"[✅✔✓☑☒]|\[[xX]\] |:(?:white|heavy)_check_mark:")
+MARK = compile_lazily(rf"^(?:{_OPEN_MARK.pattern}|{_DONE_MARK.pattern}|[⏳🔄🚧❌🟡🔴🟢])\ufe0f? *")
 """The sign of a status before a step's words."""
 _DONE_WORDS = (
     r"(?:done|completed?|finished|shipped|merged|closed|implemented|ok"
     r"|(?:fait|termin[ée]|livr[ée]|r[ée]alis[ée]|compl[ée]t[ée]|impl[ée]ment[ée]|fini)e?s?)\b"
 )
-DONE_STATUS = re.compile(rf"\W*(?:{_DONE_WORDS}|100 ?%)|[✅✔✓☑]|\[x\]|x$", re.IGNORECASE)
-_ENDS_DONE = re.compile(
+DONE_STATUS = compile_lazily(rf"\W*(?:{_DONE_WORDS}|100 ?%)|[✅✔✓☑]|\[x\]|x$", re.IGNORECASE)
+_ENDS_DONE = compile_lazily(
     rf"(?:[(\[—–]|: | - )\W{{0,4}}{_DONE_WORDS}\W{{0,3}}$|[✅✔✓☑]\W{{0,3}}(?:{_DONE_WORDS}.{{0,30}})?$",
     re.IGNORECASE,
 )
-_DROPPED_STATUS = re.compile(
+_DROPPED_STATUS = compile_lazily(
     r"\W*(?:cancell?ed|dropped|won.?t|rejected|obsol[eè]te|annul|abandon|rejet)", re.IGNORECASE
 )
-_POSTPONED_STATUS = re.compile(
+_POSTPONED_STATUS = compile_lazily(
     r"\W*(?:postponed|deferred|on hold|paused|later|report[ée]e?s?\b|diff[ée]r[ée]|ajourn|suspendu"
     r"|en pause|plus tard)",
     re.IGNORECASE,
 )
-_LATER_TITLE = re.compile(
+_LATER_TITLE = compile_lazily(
     r"(?:^\W*(?:[0-9.]+ )?|[(\[—–] ?)"
     r"(?:postponed|deferred|on hold|later|future(?: work)?|report[ée]e?s?|plus tard)\W*$",
     re.IGNORECASE,
 )
 _PERSON = r"(?:manual(?:ly)?|manuel(?:le|lement)?|by hand|[àa] la main|human|humain|hitl)"
-_PERSON_MARK = re.compile(rf"[(\[]{_PERSON}[)\]]|^[\W0-9T]*{_PERSON} ?:", re.IGNORECASE)
-_QUESTIONS_TITLE = re.compile(r"[\W0-9]*(?:open )?questions(?: ouvertes)?\W*", re.IGNORECASE)
+_PERSON_MARK = compile_lazily(rf"[(\[]{_PERSON}[)\]]|^[\W0-9T]*{_PERSON} ?:", re.IGNORECASE)
+_QUESTIONS_TITLE = compile_lazily(r"[\W0-9]*(?:open )?questions(?: ouvertes)?\W*", re.IGNORECASE)
 _LONGEST_LABEL = 8
 """The most words of a line before a list that is no sentence."""
-_OF_STEPS = re.compile(
+_OF_STEPS = compile_lazily(
     r"\b(?:plan|planning|roadmap|backlog|steps|milestones|deliverables?|epics|breakdown|implementation"
     r"|etapes|livrables?|feuille de route|chantiers?|jalons"
     r"|sous composants|sub ?components|mise en (?:oeuvre|place)|actions)\b"
 )
-_BARE_STEPS = re.compile(r"\W*(?:steps|[ée]tapes)\W*", re.IGNORECASE)
-_NOT_OF_STEPS = re.compile(
+_BARE_STEPS = compile_lazily(r"\W*(?:steps|[ée]tapes)\W*", re.IGNORECASE)
+_NOT_OF_STEPS = compile_lazily(
     r"\b(?:goals?|objectives?|objectifs?|roll ?back|retour arriere|architecture|principe?l?e?s|decisions?"
     r"|constraints|contraintes|requirements|exigences|files|fichiers|current|actuel(?:le)?|existant"
     r"|metrics|metriques|strategy|strategie|details|summary|resume|format|usage|examples?|exemples?)\b"
 )
-_TASK_HEADING = re.compile(
+_TASK_HEADING = compile_lazily(
     r"\W*(?:[0-9][0-9.]* )?(?:task|t[âa]che|step|[ée]tape|issue|ticket|livrable) #?[0-9]",
     re.IGNORECASE,
 )
-_PLAN_FILE = re.compile(r"(?:\b(?:PRD|EPIC|INTENT|MOC)\b|\b(?:tasks|plan))\S*\.md\b", re.IGNORECASE)
-_ID = re.compile(r"\b(?:[A-Z]{1,6}-?[0-9]+|[0-9]+\.[0-9]+)\b")
+_PLAN_FILE = compile_lazily(
+    r"(?:\b(?:PRD|EPIC|INTENT|MOC)\b|\b(?:tasks|plan))\S*\.md\b", re.IGNORECASE
+)
+_ID = compile_lazily(r"\b(?:[A-Z]{1,6}-?[0-9]+|[0-9]+\.[0-9]+)\b")
 _ID_REACH = 20
 """A task has its own id within so many code points."""
 _NO_WORK = (Topic.CRITERIA, Topic.EXCLUDED, Topic.REMARKS, Topic.DIARY, Topic.BLOCKERS, Topic.STUCK)

@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import Line
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar, folded
@@ -12,21 +13,21 @@ from bot.text.roles import Named, Role, is_choice, roles
 from bot.text.sentences.tables import column_of
 from bot.text.unknown_roles import find_unknown_roles
 
-_NUMBERS = re.compile(r"#|n[or°]?\.?|id|step|order|etape|ordre")
-_ISSUES = re.compile(
+_NUMBERS = compile_lazily(r"#|n[or°]?\.?|id|step|order|etape|ordre")
+_ISSUES = compile_lazily(
     r"\b(?:(?:sub ?)?issues?|tickets?|prs?|pull requests?|tracking|suivi|epics?)\b"
 )
-_REQUIRES = re.compile(
+_REQUIRES = compile_lazily(
     r"\b(?:blocked (?:by|on)|blockers?|depend\w*|deps|requires|needs|after|waits for|prerequi\w+|bloquee? par|apres)\b"
 )
-_TRACKING = re.compile(r"\b(?:status|state|owner|assignee|tasks?|phase|statut|etat|taches?)\b")
-_REMARKS = re.compile(
+_TRACKING = compile_lazily(r"\b(?:status|state|owner|assignee|tasks?|phase|statut|etat|taches?)\b")
+_REMARKS = compile_lazily(
     r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|part of|remarques?)\b"
 )
-_NUMBER = re.compile(r"#?([0-9]{1,4})\.?")
-_NAME = re.compile(r"[a-z]{1,3}[0-9]{1,4}")
-_RANGE = re.compile(r"\b([0-9]{1,2}) ?[-–] ?([0-9]{1,2})\b")
-_BLOCKS = re.compile(r"(?:un)?blocks|(?:de)?bloque")
+_NUMBER = compile_lazily(r"#?([0-9]{1,4})\.?")
+_NAME = compile_lazily(r"[a-z]{1,3}[0-9]{1,4}")
+_RANGE = compile_lazily(r"\b([0-9]{1,2}) ?[-–] ?([0-9]{1,2})\b")
+_BLOCKS = compile_lazily(r"(?:un)?blocks|(?:de)?bloque")
 _OWN = (Role.FIRST, Role.APART)
 
 

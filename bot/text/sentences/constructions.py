@@ -7,6 +7,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import LABELS, LONGEST, NEEDED, NEEDS, PART, PHRASES
 from bot.text.relations import RelationWord
 from bot.text.sentences.subjects import Subject, clause_of, subject_of
@@ -164,7 +165,7 @@ _OVER_A_LIST = (
     ),
     (r"(?:this|ce) \w+ (?:coordinates|coordonne)\b", RelationWord(Relation.COORDINATES)),
 )
-_OVER = re.compile(
+_OVER = compile_lazily(
     r"\b(?:for most of|(?:until|till) (?:january|last|now|yesterday)|last (?:week|month|year)"
     r"|back then|jusqu en)\b|^(?:no longer|any ?more)\b"
     r"|^[(—–-] (?:removed|dropped|obsolete|no longer(?: needed| true)?|not any ?more|retiree?)(?: \)|$)"

@@ -7,6 +7,7 @@ Patterns are matched against folded words, each with a blank after it.
 import re
 from collections.abc import Sequence
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import PART, PARTS
 from bot.text.relations import RelationWord
 from bot.text.sentences.groups import Member, Named
@@ -66,14 +67,14 @@ _PARENT = (
     rf"|the {ITEM} {_WORD}{{1,4}})"
 )
 _END = rf"(?:$|[,:/—–-] (?!{ITEM})|(?:and|et) |\( [^()]*(?:$|\) (?!\w)))"
-_NAMES_PARENT = re.compile(rf"{_SUBJECT}{_IS_PIECE}{_PARENT}{_END}")
-_NAMES_CHILDREN = re.compile(
+_NAMES_PARENT = compile_lazily(rf"{_SUBJECT}{_IS_PIECE}{_PARENT}{_END}")
+_NAMES_CHILDREN = compile_lazily(
     rf"{_SUBJECT}(?:(?:ticket|issue|epic|epopee) )?parente? (?:(?:issue|ticket|epic|task) )?"
     rf"(?:{_OF}|des |for )(?:: |issues? |tickets? )?{ITEM} {_END}"
 )
-_QUOTED = re.compile(r'["“«] [^"”»\t]* ["”»]|\x01')
+_QUOTED = compile_lazily(r'["“«] [^"”»\t]* ["”»]|\x01')
 """A name in quotation marks or in code, which counts as one word."""
-_MARK = re.compile(
+_MARK = compile_lazily(
     r" ?\((?:the |ticket |issue )?(?:parente?|master issue)(?: issue| epic| ticket)?(?:\)|[,:;]| [—–-] )",
     re.IGNORECASE,
 )

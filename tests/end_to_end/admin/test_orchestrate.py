@@ -14,10 +14,11 @@ from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP, SIGTERM
 import httpx
 import pytest
 
+from bot.api.shared_socket import Shared
 from bot.app import open_ledger
 from bot.cli.main import main
 from bot.cli.orchestrate import child, folder
-from bot.cluster.group.local import LocalGroup, Shared
+from bot.cluster.group.local import LocalGroup
 from bot.config.folder import ledger_in, ledger_to_read, local_group_in
 from bot.config.group import read_group_file
 from bot.log.reader import LedgerReader

@@ -13,7 +13,8 @@ from pathlib import Path
 import structlog
 
 from bot.api.server import listen, url_of
-from bot.cluster.group.local import LOOPBACK, LocalGroup, Shared
+from bot.api.shared_socket import Shared
+from bot.cluster.group.local import LOOPBACK, LocalGroup
 from bot.config.folder import address_in, local_group_in, operator_token
 from bot.config.group import read_group_file
 from bot.config.settings import Settings

@@ -1,7 +1,5 @@
 """Adds, lists and revokes agents for the terminal."""
 
-from dataclasses import dataclass
-
 from bot.api.arguments import Named
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -9,6 +7,7 @@ from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.tools.arguments import Added, AgentRow
+from bot.frozen import dataclass
 from bot.messaging.access import Access
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR, Tokens

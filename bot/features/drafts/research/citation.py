@@ -2,6 +2,8 @@
 
 import re
 
+from bot.text.lazy_pattern import compile_lazily
+
 _YEAR = r"(?<![\w/:–#-])((?:1[89]|20)\d\d)[a-c]?(?![\w–/-])"
 _CAPITAL = f"[{''.join(filter(str.isupper, map(chr, range(0x530))))}]"
 _PART = rf"(?>(?:{_CAPITAL}\.-?)+|{_CAPITAL}[\w'’-]*|(?:v[ao]n|de[nrl]?|d[aiu]|l[ae])\b)"
@@ -13,28 +15,30 @@ _MARKED = (
     r"(?<![\w*])[*_]{1,3}([^*_]{4,})[*_]{1,3}",
 )
 _AROUND = " .,;:*_|—–-"
-_LEAD = re.compile(r"(?i)^(?:see also|see|voir aussi|voir|cf\.?|read|lire) ")
-_END = re.compile(
+_LEAD = compile_lazily(r"(?i)^(?:see also|see|voir aussi|voir|cf\.?|read|lire) ")
+_END = compile_lazily(
     rf"(?<!\bvs)\.(?: |$)|(?<=\?) | \(| [—–|-] |, (?:in |[A-Z]{{3}}|(?:\w+ )?{_YEAR})"
 )
 _INITIALS = rf"(?:{_NAME}, )*(?:{_PART} )+[A-Z]{{1,2}}"
-_COMMAS = re.compile(rf"(?=[^, ]+ )({_NAMES}), (?!\w\.)(?P<rest>[^,. ]+ [^,.]+), [^,.]+, {_YEAR}")
+_COMMAS = compile_lazily(
+    rf"(?=[^, ]+ )({_NAMES}), (?!\w\.)(?P<rest>[^,. ]+ [^,.]+), [^,.]+, {_YEAR}"
+)
 """Full names, title, journal, year."""
-_NAMES_THEN_YEAR = re.compile(
+_NAMES_THEN_YEAR = compile_lazily(
     rf"({_NAMES})[ ,.(*]+{_YEAR}[\]).:,* —–-]*(?:\(\)[.:, —–-]*)?(?P<rest>.*)"
 )
-_INITIALS_THEN_TITLE = re.compile(rf"({_INITIALS})\. (?P<rest>.*)")
-_NAMES_THEN_TITLE = re.compile(rf"({_NAMES})(?:[.:,]|(?<=\.)| [—–|-]) (?P<rest>.*)")
-_MONTH = re.compile(
+_INITIALS_THEN_TITLE = compile_lazily(rf"({_INITIALS})\. (?P<rest>.*)")
+_NAMES_THEN_TITLE = compile_lazily(rf"({_NAMES})(?:[.:,]|(?<=\.)| [—–|-]) (?P<rest>.*)")
+_MONTH = compile_lazily(
     r"\b(?:January|February|March|April|May|June|July|August|September|October|November|December"
     r"|Janvier|Février|Mars|Avril|Mai|Juin|Juillet|Août|Septembre|Octobre|Novembre|Décembre"
     rf"|(?:Jan|Feb|Mar|Apr|Ju[nl]|Aug|Sept?|Oct|Nov|Dec)\.?|Q[1-4]) (?={_YEAR}\W*$)"
 )
-_VENUE = re.compile(
+_VENUE = compile_lazily(
     r"\b(?:Nature|Science|Cell|Lancet|Journal|Proceedings|Transactions|Communications|Review|Letters"
     r"|Computing|Springer|Elsevier)\b"
 )
-_TITLE_FIRST = re.compile(
+_TITLE_FIRST = compile_lazily(
     rf"(.{{1,200}}?)(?: \(| [—–|-] |,? (?:by|par) |[,.] )((?>{_NAMES}))[ ,.(|]+{_YEAR}"
 )
 

@@ -1,9 +1,8 @@
 """What people with rights have written under a plan, as its planner gets it."""
 
-from dataclasses import dataclass
-
 from bot.api.comments import Send, fetch_thread
 from bot.api.passage import Passages
+from bot.frozen import dataclass
 from bot.messaging.events.formats import timestamp
 from bot.text.credential_files import mask_credentials
 from bot.text.plain import shortened

@@ -6,8 +6,6 @@ from copy import copy
 from heapq import heappop, heappush
 from typing import Any
 
-from pycrdt import Doc, Map, Text
-
 from bot.errors import UserMistake
 from bot.features.sessions.yjs.binary import Reader, pack
 from bot.features.sessions.yjs.ranges import Ranges
@@ -36,6 +34,8 @@ class Document:
         self.notes: defaultdict[Note, set[Id]] = defaultdict(set)
         self.halves: set[Id] = set()
         self._merged = merged
+        from pycrdt import Doc, Map, Text  # noqa: PLC0415 a bot without sessions does not load it
+
         self._pad = Text()
         self._doc: Doc[Any] = Doc({NOTES: Map(), PAD: self._pad})
         self._waiting: defaultdict[int, list[tuple[int, bytes]]] = defaultdict(list)

@@ -6,8 +6,8 @@ from collections.abc import Callable, Collection, Sequence
 from hashlib import sha256
 from operator import attrgetter
 from time import monotonic
+from typing import TYPE_CHECKING
 
-from bot.cluster.gossip import Gossip
 from bot.consensus.gossip.port import Health, Standing
 from bot.errors import UserMistake
 from bot.features.sessions.yjs.document import RESERVED, Document
@@ -23,6 +23,9 @@ from bot.state.feature_tables.sessions import SESSIONS, Contents, logged_notes, 
 from bot.state.model import State
 from bot.system.notifier import Notifier
 from bot.vocabulary import Instant, TextId
+
+if TYPE_CHECKING:
+    from bot.cluster.gossip import Gossip
 
 SIZE = 8_000_000
 """Bytes of all edits of one session. Replicas that are cut off from one another each accept up to this."""
@@ -62,6 +65,8 @@ class Sessions:
         self._announced = b""
 
     def join(self, peers: Peers, members: Callable[[], Collection[str]]) -> None:
+        from bot.cluster.gossip import Gossip  # noqa: PLC0415 only a group loads it
+
         self.gossip = Gossip(peers, self.documents, members, self._notified, self._number(""))
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:

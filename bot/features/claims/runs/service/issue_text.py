@@ -1,11 +1,11 @@
 """Whether the issue of an attempt is still the one that its agent was given."""
 
 import re
-from dataclasses import dataclass
 from hashlib import sha256
 
 from bot.api.caller import Caller
 from bot.errors import Outage
+from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.objects import ItemRead
 from bot.record.clients import Ending

@@ -3,7 +3,6 @@
 import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from itertools import product
 
 from bot.crews.brief import WORDS_LIMIT
@@ -13,6 +12,7 @@ from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.verify import MOST_NEEDS, destinations, item_named, repository_named
 from bot.features.drafts.split.without_model.line_order import Group, LineOrder
 from bot.features.drafts.split.without_model.titles import title_of, write_inert
+from bot.frozen import dataclass
 from bot.github.own.seal import seal_in
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_know
