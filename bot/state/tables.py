@@ -55,7 +55,10 @@ class FeatureTable(Generic[Key, Value]):
 
     def put(self, branch: State, key: Key, value: Value, index: Index | None) -> None:
         """Set ``key`` to ``value`` as of entry ``index``; without an index, this supersedes no decision."""
-        self._replace(branch, self.of(branch).set(key, value))
+        table = self.of(branch)
+        changed_table = table.set(key, value)
+        if changed_table is not table:  # A replay changes its tables in place.
+            self._replace(branch, changed_table)
         if index is not None:
             self._touch(branch, key, value, index)
 

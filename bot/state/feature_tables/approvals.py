@@ -1,7 +1,5 @@
 """Who edited an item's texts, and who approved them for agents. ``features/approvals`` writes these tables."""
 
-from bisect import bisect_right
-from operator import attrgetter
 
 from bot.frozen import dataclass
 from bot.record.kind import Fact, kind
@@ -75,7 +73,10 @@ def note_edit(branch: State, item: IssueId, edit: Edit, index: Index) -> None:
     if len(edits) > 1 and edits[-2].at >= edit.at:
         others = {*edits} - {Edit(edit.at)}
         edits = tuple(sorted({*others, edit}, key=lambda other: (other.at, other.by or 0)))
-    first = bisect_right(edits, edits[-1].at - SETTLING, key=attrgetter("at"))
+    settled_until = edits[-1].at - SETTLING
+    first = 0
+    while edits[first].at <= settled_until:
+        first += 1
     EDITS.put(branch, item, edits[first:], index)
     given = APPROVALS.of(branch).get(item)
     if given is not None and edit.voids(given.by.id, given.at):
