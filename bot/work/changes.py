@@ -54,7 +54,9 @@ def changed(items: Iterable[IssueId], before: State, after: State) -> dict[Issue
             found[item] = True
         elif any(one.of(before).get(item) != one.of(after).get(item) for one in _OWN):
             found.setdefault(item, False)
-        for state in (before, after) if links else ():
+        if not links:
+            continue
+        for state in (before, after):
             for link in state.links_of.get(item, ()):
                 if before.links.get(link) is not after.links.get(link):
                     found[link.source] = found[link.target] = True
@@ -121,7 +123,8 @@ def affected(
     while ahead:
         if (item := ahead.pop()) not in found and work.sees(item.repo):
             found[item] = before(item) != shape(item, work)
-            ahead += _neighbours(item, work) if found[item] else ()
+            if found[item]:
+                ahead += _neighbours(item, work)
     return {item: False for item in seeds if work.sees(item.repo)} | found
 
 
@@ -138,7 +141,7 @@ def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
     yield from list_members(member.pull if member and member.pull else item, work.state)
     for one in work.stood_for(item):
         for waiting in work.followers(one):
-            # Whether the parts of what waits are blocked also depends on what ``item`` belongs to.
+            # Whether the parts of a dependent are blocked also depends on what ``item`` belongs to.
             yield from (waiting, *work.heirs(waiting))
     yield from (end for link in near.unconfirmed for end in (link.source, link.target))
 

@@ -52,7 +52,8 @@ def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
     if branches is None:
         return {}
     found: dict[IssueId, Closer] = {}
-    for one in statement.evidence if statement else ():
+    stated_evidence = statement.evidence if statement else ()
+    for one in stated_evidence:
         issue = one.link.target
         if one.keyword is None or one.link.source != pull or not _is_open_issue(issue, work):
             continue

@@ -80,7 +80,8 @@ class DependencyGraph(Graph):
     def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
         """As in the graph, and above an ancestor that was closed as a duplicate also its original."""
         found = super().ancestors(item)
-        for whole in (queue := [*found]):
+        queue = [*found]
+        for whole in queue:
             original = self.original(whole)
             if original != item and original not in found:
                 above = {original: whole, **super().ancestors(original)}
@@ -132,7 +133,8 @@ class DependencyGraph(Graph):
             return ()
         wholes = self._exempt(item)
         found = dict[IssueId, Dependency]()
-        for named in sorted(one for one in needs if not self._is_spared(item, one, needs[one])):
+        required = (other for other in needs if not self._is_spared(item, other, needs[other]))
+        for named in sorted(required):
             target = self.original(named)
             if target != item and target not in wholes and (named == target or target not in found):
                 found[target] = Dependency(item, target, named, needs[named])
@@ -189,9 +191,11 @@ class DependencyGraph(Graph):
 
     def unresolved(self, item: IssueId) -> list[BlockerReference]:
         """The :meth:`references` of an open item that this viewer cannot resolve, unless they are waived."""
+        if not self.is_open(item):
+            return []
         return [
             reference
-            for reference in (self.references(item) if self.is_open(item) else ())
+            for reference in self.references(item)
             if reference.is_unresolved(self.sees)
             and not is_text_waived(item, reference.origin, self.state)
         ]
@@ -219,7 +223,8 @@ class DependencyGraph(Graph):
     def paths_to_dependencies(self, item: IssueId) -> Iterator[Dependency]:
         """The dependencies of ``item``, then of its ancestors. An ancestor's own work blocks none of its parts."""
         yield from self.dependencies(item)
-        for whole in filter(self.is_open, wholes := self.ancestors(item)):
+        wholes = self.ancestors(item)
+        for whole in filter(self.is_open, wholes):
             for needed in self.dependencies(whole):
                 inside = whole in self.ancestors(needed.item) or whole in self.wholes(needed.item)
                 if not inside and needed.item not in wholes:

@@ -69,7 +69,9 @@ class WorkStep:
     def blockings(self) -> Iterator[Blocking]:
         """Closing an item does not unblock it. New paths come first, so an item that exchanges one is never free."""
         items = self.after.state.items
-        for item in (item for item, reshaped in self.items.items() if reshaped and item in items):
+        for item, fingerprint_differs in self.items.items():
+            if not fingerprint_differs or item not in items:
+                continue
             for viewers in self._group_viewers(item):
                 yield from self._compare_paths(item, viewers)
 
@@ -182,7 +184,8 @@ def _list_references(item: IssueId, work: Work) -> list[BlockerReference]:
 def _exemption(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
     """If ``dependency`` does not block because one end is part of the other: the repositories between the two."""
     pairs = [(item, dependency.item), (dependency.of, dependency.item)]
-    pairs += [(dependency.item, dependency.of)] if dependency.of != item else []
+    if dependency.of != item:
+        pairs.append((dependency.item, dependency.of))
     for part, whole in pairs:
         if whole in work.ancestors(part):
             yield from _between(part, whole, work)

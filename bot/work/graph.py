@@ -50,7 +50,9 @@ class Graph:
         earlier._near = {}  # noqa: SLF001 a copy would cost more than reading the few that it still needs
         for item in changed:
             near.pop(item, None)
-            for link in self.state.links_of.get(item, ()) if item in self._entries else ():
+            if item not in self._entries:
+                continue
+            for link in self.state.links_of.get(item, ()):
                 near.pop(link.target if link.source == item else link.source, None)
 
     @cached_property
@@ -75,16 +77,17 @@ class Graph:
     def parts(self, item: IssueId) -> Ends:
         near = self.near(item)
         listed = self.listing(item).requires
-        return {one: near.named[one] for one in listed} | {**near.parts} if listed else near.parts
+        if not listed:
+            return near.parts
+        return {one: near.named[one] for one in listed} | {**near.parts}
 
     def parents(self, item: IssueId) -> Ends:
         near = self.near(item)
         if not near.named_by:
             return near.parents
         named = near.named_by.items()
-        return {one: link for one, link in named if item in self.listing(one).requires} | {
-            **near.parents
-        }
+        listing_plans = {plan: link for plan, link in named if item in self.listing(plan).requires}
+        return listing_plans | {**near.parents}
 
     def work_of(self, item: IssueId) -> Ends:
         """The parts of ``item``, the items that implement it, and the items that it coordinates."""
@@ -102,7 +105,8 @@ class Graph:
         """The ancestors of ``item``, nearest first, each with the child through which it is reached."""
         if (known := self._ancestors.get(item)) is None:
             found: dict[IssueId, IssueId] = {}
-            for part in (queue := [item]):
+            queue = [item]
+            for part in queue:
                 for parent in sorted(self.parents(part)):
                     if parent != item and parent not in found:
                         found[parent] = part

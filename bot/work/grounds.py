@@ -32,7 +32,8 @@ def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
     yield from islice(open_pulls or near.implemented_by, MOST_READ)
     unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
     # Without open work, the parts that are done tell whether it is a finished epic.
-    for one in islice(unfinished if work.open_work(item) else work.work_of(item), MOST_READ):
+    deciding_parts: Iterable[IssueId] = unfinished if work.open_work(item) else work.work_of(item)
+    for one in islice(deciding_parts, MOST_READ):
         yield from (one, *reached(one, lambda at: work.near(at).originals))
 
 

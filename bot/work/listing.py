@@ -65,7 +65,8 @@ class _Reader:
         self._near = graph.near(plan)
         self._listing = Listing()
         statement = graph.state.statements.get(Origin(plan))
-        for evidence in statement.evidence if statement else ():
+        stated_evidence = statement.evidence if statement else ()
+        for evidence in stated_evidence:
             self._listing.mentioned.update((evidence.link.source, evidence.link.target))
 
     def read(self, *, as_master: bool) -> Listing:
@@ -141,7 +142,8 @@ class _Reader:
             return found
         entries = self._known.entries
         positions = {entry.start: position for position, entry in enumerate(entries)}
-        for line in served.lines if served and served.text == self._known.text else ():
+        current_lines = served.lines if served and served.text == self._known.text else ()
+        for line in current_lines:
             if line.item and line.item in self._near.parts and line.start in positions:
                 found[positions[line.start]].append(line.item)
         filed = {item for items in found.values() for item in items}

@@ -139,15 +139,20 @@ class Ranker:
 
     def _pass_on(self, group: list[IssueId]) -> None:
         work = self._work
-        passed = self._passed
-        later = {
-            item: [passed[one] for one in self._later(item) if one in passed] for item in group
+        propagated = self._passed
+        inherited_by_item = {
+            item: [propagated[waiting] for waiting in self._later(item) if waiting in propagated]
+            for item in group
         }
-        own = (marked(item, work.state).marks.priority for item in group)
-        priority = min([*own, *(one for found in later.values() for one, _ in found)])
-        for item, found in later.items():
-            ways = [(way[0] + 1, way[1]) for _, way in found if way]
-            passed[item] = priority, max(ways, default=(0, item) if item in work.masters else None)
+        own_priorities = (marked(item, work.state).marks.priority for item in group)
+        inherited_priorities = (
+            priority for urgencies in inherited_by_item.values() for priority, _ in urgencies
+        )
+        top_priority = min([*own_priorities, *inherited_priorities])
+        for item, urgencies in inherited_by_item.items():
+            paths = [(path[0] + 1, path[1]) for _, path in urgencies if path]
+            own_path = (0, item) if item in work.masters else None
+            propagated[item] = top_priority, max(paths, default=own_path)
 
 
 def is_backlog(item: IssueId, work: Work) -> bool:

@@ -122,7 +122,8 @@ def find_tied_items(item: IssueId, work: Work) -> set[IssueId]:
 def _find_mentioned(pull: IssueId, work: Work) -> set[IssueId]:
     """Find the visible items that the description of ``pull`` mentions without a relation."""
     statement = work.state.statements.get(Origin(pull))
-    links = (evidence.link for evidence in (statement.evidence if statement else ()))
+    stated_evidence = statement.evidence if statement else ()
+    links = (evidence.link for evidence in stated_evidence)
     return {
         link.target
         for link in links
@@ -136,7 +137,8 @@ def contained(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
     An open pull request that solves a piece is included, although it is not a piece itself.
     """
     parents: dict[IssueId, IssueId] = {}
-    for whole in (queue := [plan]):
+    queue = [plan]
+    for whole in queue:
         pieces = (one for piece in progress(whole, work).pieces for one in piece.items)
         for item in (*pieces, *filter(work.is_open, work.work_of(whole))):
             if item != plan and item not in parents:
@@ -157,9 +159,12 @@ def scope(plan: IssueId, work: Work) -> set[IssueId]:
     def onward(item: IssueId) -> Iterator[IssueId]:
         if item != plan and work.end(item) is Status.DROPPED:
             return
-        yield from progress(item, work).items if work.work_of(item) else ()
+        if work.work_of(item):
+            yield from progress(item, work).items
         yield from (one.item for one in work.blockers(item) if work.is_open(one.item))
-        for entry in work.entries(item) if item == plan or work.is_open(item) else ():
+        if item != plan and not work.is_open(item):
+            return
+        for entry in work.entries(item):
             if not entry.items and not entry.ticked:
                 yield from filter(work.is_open, map(work.original, entry.requires))
 

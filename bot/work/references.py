@@ -65,7 +65,7 @@ def _find_blockers(
             yield Origin(plan), words, []
         for required in entry.requires:
             targets = [required] if required in found else []
-            # Elsewhere it could be in a hidden repository, and must look like one that does not exist.
+            # An item of another repository could be hidden, and must then look like a missing one.
             if required.repo == plan.repo:
                 choices = (group for group in entry.alternatives if required in group)
                 targets += (other for group in choices for other in group if is_done(other))
