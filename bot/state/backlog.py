@@ -69,7 +69,7 @@ def backlog(
             or _muted(pending.action, state)
             or is_set_aside(pending, state)
         ):
-            continue  # done, and only checked once more; or held back
+            continue  # The action is done and only awaits its last check, or it is held back.
         key = WaitKind.UPDATES, _home(state, pending.action.item.repo)
         groups[key].append((pending.place[0], action))
         if pending.since is not None:

@@ -140,7 +140,8 @@ def components(
     for start in starts:
         if start in low:
             continue
-        low[start], stack = 0, [start]
+        low[start] = 0
+        stack = [start]
         path = [(start, 0, iter(steps(start)))]
         while path:
             item, place, onward = path[-1]

@@ -146,7 +146,8 @@ def remove_item(branch: State, item: IssueId, index: Index) -> None:
 def _remove_item(branch: State, item: IssueId, index: Index) -> None:
     for origin in branch.origins_of.get(item, ()):
         statement = branch.statements.get(origin)
-        for evidence in statement.evidence if statement else ():
+        stated_evidence = statement.evidence if statement else ()
+        for evidence in stated_evidence:
             _prove(branch, evidence.link, origin, [], index)
         branch.statements = _dropped(branch.statements, origin)
     for link in branch.links_of.get(item, ()):
@@ -222,7 +223,7 @@ def _prove(branch: State, link: Link, origin: Origin, fresh: list[Proof], index:
     first = bisect_left(record.proofs, origin, key=_ORIGIN)
     last = bisect_right(record.proofs, origin, lo=first, key=_ORIGIN)
     if first < last:
-        # an edit that repeats the evidence does not make it younger, unless it counts only from now on
+        # A proof that an edit repeats keeps its time, unless only the new writer has triage rights.
         old = record.proofs[first]
         fresh = [
             replace(proof, at=min(old.at, proof.at))
@@ -295,7 +296,7 @@ def _list(branch: State, end: IssueId, link: Link, kept: bool) -> None:
 def _drop_evidence(branch: State, origin: Origin, link: Link) -> None:
     statement = branch.statements.get(origin)
     if statement is None:
-        return  # every proof is stated, but a slice does not hold the statements of other items
+        return  # Every proof has a statement, but a slice lacks the statements of other items.
     rest = tuple(evidence for evidence in statement.evidence if evidence.link != link)
     branch.statements = branch.statements.set(origin, replace(statement, evidence=rest))
 

@@ -148,7 +148,7 @@ def start(branch: State, repo: RepoId, index: Index) -> None:
     earlier = branch.changed.get(repo, FOREVER)
     end(branch, repo)
     branch.imports = branch.imports.set(repo, index)
-    if after_scan and scan is None:  # it was interrupted, and its texts must be read again
+    if after_scan and scan is None:  # The scan was interrupted, so its texts must be read again.
         SCANS.put(branch, repo, Scan(Instant(0)), None)
     elif after_scan and complete and scan is not None:
         branch.changed = branch.changed.set(repo, min(scan.complete, earlier))

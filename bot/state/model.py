@@ -154,9 +154,12 @@ class LinkRecord:
     @property
     def since(self) -> Instant:
         """When the link began, according to its current evidence: unconfirmed mentions make no confirmed link older."""
-        times = [proof.at for proof in (self.weighty if self.confirmed else self.live)]
-        times += [self.declaration.at] if self.declaration else []
-        times += [self.native.heard_at] if self.native.by else []
+        proofs = self.weighty if self.confirmed else self.live
+        times = [proof.at for proof in proofs]
+        if self.declaration:
+            times.append(self.declaration.at)
+        if self.native.by:
+            times.append(self.native.heard_at)
         return min(times, default=Instant(0))
 
     @property
@@ -333,8 +336,9 @@ class State:
     def persistent(self, but: tuple[str, ...] = ()) -> "State":
         """A copy of a transient state that no longer changes, except in the tables ``but``."""
         state = self.branch()
-        for name in (one for one in TABLES if one not in but):
-            setattr(state, name, Map(getattr(self, name)))
+        for name in TABLES:
+            if name not in but:
+                setattr(state, name, Map(getattr(self, name)))
         state.tables = Map({name: Map(table) for name, table in self.tables.items()})
         return state
 

@@ -33,7 +33,7 @@ def free(link: Link, end: IssueId, state: State) -> int:
     """How many more relations GitHub allows at ``end``, by the known ones and not counting ``link``."""
     most = MOST[link.relation]
     known = (state.links[one].native for one in _beside(link, end, state))
-    # of thousands of links it reads only as many as it needs
+    # An item may have thousands of links, so stop reading them at the limit.
     return most - sum(1 for _ in islice((one for one in known if one.ours or one.theirs), most))
 
 

@@ -25,7 +25,8 @@ def find_out_of_reach(state: State) -> frozenset[RepoId]:
     """Return the repositories that are out of reach."""
     global _last_found  # noqa: PLW0603 a cache
     table, found = _last_found
-    if table is not state.repositories or not isinstance(table, Map):  # others change in place
+    # Only a Map can be cached by identity, since other tables change in place.
+    if table is not state.repositories or not isinstance(table, Map):
         found = frozenset(list_deadlines(state))
         _last_found = state.repositories, found
     return found

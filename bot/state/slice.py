@@ -68,7 +68,7 @@ class Slice(State):
 
     def branch(self) -> State:
         copy = Slice(self.whole if self.among is None else self, None)
-        copy.__dict__ = self.__dict__ | copy.__dict__  # with the fields that are made already
+        copy.__dict__ = self.__dict__ | copy.__dict__  # Keep the fields that are computed already.
         return copy
 
 

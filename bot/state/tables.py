@@ -45,13 +45,11 @@ class FeatureTable(Generic[Key, Value]):
             return ()
         old = self.of(before)
         new = self.of(after)
-        if self.whole:
-            return (
-                [key for key in {*old, *new} if old.get(key) != new.get(key)]
-                if old is not new
-                else ()
-            )
-        return window.changed(old, new)
+        if not self.whole:
+            return window.changed(old, new)
+        if old is new:
+            return ()
+        return [key for key in {*old, *new} if old.get(key) != new.get(key)]
 
     def put(self, branch: State, key: Key, value: Value, index: Index | None) -> None:
         """Set ``key`` to ``value`` as of entry ``index``; without an index, this supersedes no decision."""

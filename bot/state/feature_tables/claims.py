@@ -163,7 +163,12 @@ def taken(item: IssueId, state: State) -> Taken | None:
     """Why ``item`` is taken, if it is. The answer is the same for every viewer who may see it."""
     claim = CLAIMS.of(state).get(item)
     assigned = marked(item, state).theirs
-    by = str(claim.holder) if claim else f"@{assigned[0]}" if assigned else ""
+    if claim:
+        by = str(claim.holder)
+    elif assigned:
+        by = f"@{assigned[0]}"
+    else:
+        by = ""
     pull = deciding_pull(item, state)
     if pull is not None:
         stage = Stage.IN_REVIEW if pull.is_open_pull else Stage.MERGED
@@ -188,9 +193,8 @@ def deciding_pull(item: IssueId, state: State) -> ItemSnapshot | None:
     """
     merged = None
     known = state.items.get(item)
-    since = state.since.get(item, 0) - (
-        CLOSING if known and known.state is not ItemState.OPEN else 0
-    )
+    tolerance = CLOSING if known and known.state is not ItemState.OPEN else 0
+    since = state.since.get(item, 0) - tolerance
     for pull in (state.items.get(one) for one in closers(item, state)):
         if pull is None or pull.kind is not ItemKind.PULL_REQUEST:
             continue
@@ -216,7 +220,8 @@ def is_promised(link: Link, state: State) -> bool:
 
     Such a declaration has no origin and triage rights. Others have a thread, or the full rights of the terminal.
     """
-    declaration = record.declaration if (record := state.links.get(link)) else None
+    record = state.links.get(link)
+    declaration = record.declaration if record else None
     return (
         declaration is not None
         and declaration.origin is None

@@ -64,7 +64,8 @@ def answered_for(asker: Holder, state: State, now: Instant) -> tuple[set[IssueId
     own = set[IssueId]()
     others = set[IssueId]()
     for item, questions in QUESTIONS.of(state).items():
-        if (question := questions[-1]).answer is None or question.settled:
+        question = questions[-1]
+        if question.answer is None or question.settled:
             continue
         if question.by.is_same(asker):
             own.add(item)

@@ -136,9 +136,11 @@ def causes(pull: IssueId, state: State) -> list[Cause]:
     if not is_agents(pull, state):
         return []
     answered = repair_of(pull, state).answered
-    return [cause for cause in failures(pull, state) if cause.key not in answered] + [
+    unanswered = [cause for cause in failures(pull, state) if cause.key not in answered]
+    requested = [
         Cause(request.key, request.flaw, request.at) for request in open_requests(pull, state)
     ]
+    return unanswered + requested
 
 
 def open_requests(pull: IssueId, state: State) -> list[Request]:

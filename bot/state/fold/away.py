@@ -25,22 +25,25 @@ def call(branch: State, repository: RepositorySnapshot, other: RepoName | None) 
     name = repository.name.folded()
     repo = repository.id
     bearer = branch.names.get(name)
-    known = other is None or branch.former.get(other.folded())
-    if bearer == repo and known in (True, repo) and name not in branch.former:
-        return
+    former_holder = other is None or branch.former.get(other.folded())
+    if bearer == repo and former_holder in (True, repo) and name not in branch.former:
+        return  # Both names are registered already.
     if bearer is not None and bearer != repo:
         _distrust(branch, name)
-    old = _borne(branch, repo) | ({other.folded()} if other is not None else set())
+    old_names = _borne(branch, repo)
+    if other is not None:
+        old_names.add(other.folded())
     if branch.names.get(name) != repo:
         _unname(branch, repo)
         branch.names = branch.names.set(name, repo)
     if name in branch.former:
         branch.former = branch.former.delete(name)
-    for one in sorted(old - {name}):
-        if one not in branch.names:
-            branch.former = branch.former.set(one, repo)
-    for one in sorted(one for one, led in branch.former.items() if led == repo)[NAMES:]:
-        branch.former = branch.former.delete(one)
+    for old_name in sorted(old_names - {name}):
+        if old_name not in branch.names:
+            branch.former = branch.former.set(old_name, repo)
+    former_names = sorted(old_name for old_name, holder in branch.former.items() if holder == repo)
+    for old_name in former_names[NAMES:]:
+        branch.former = branch.former.delete(old_name)
 
 
 def entrust(branch: State, policy: Policy) -> None:
@@ -73,8 +76,9 @@ def keep(branch: State, repo: RepoId) -> None:
         branch.former = branch.former.set(name, repo)
     _unname(branch, repo)
     lost = [name for name, one in branch.former.items() if one not in branch.repositories]
-    for name in lost if len(lost) > MOST else ():
-        branch.former = branch.former.delete(name)
+    if len(lost) > MOST:
+        for name in lost:
+            branch.former = branch.former.delete(name)
     for link, record in [*branch.links.items()]:
         if repo in (link.source.repo, link.target.repo) and (kept := _declared(record)) is not None:
             branch.away = branch.away.set(link, kept)

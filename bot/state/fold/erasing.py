@@ -101,7 +101,8 @@ def _schedule_report(branch: State, inbound: CrewInbound, cause: str, index: Ind
         branch.erasing = branch.erasing.set(
             place, DueErasure(index, cause, "what it tells of is gone")
         )
-        branch.briefed = branch.briefed.delete(target) if briefed is not None else branch.briefed
+        if briefed is not None:
+            branch.briefed = branch.briefed.delete(target)
 
 
 def settle(branch: State, erased: Erased, key: str) -> None:

@@ -96,16 +96,10 @@ def fold_to(
             erasing.schedule_words(state, place.origin, key, index)
             _await(state, key, index, place.repo)
         else:
-            apply(
-                state,
-                codec.decode(
-                    Entry(
-                        index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=at
-                    )
-                ),
-                key,
-                index,
+            entry = Entry(
+                index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=at
             )
+            apply(state, codec.decode(entry), key, index)
     return state.persistent(plain)
 
 

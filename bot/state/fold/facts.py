@@ -80,7 +80,8 @@ def _observe_installation(
     if not imports.is_scan(fact.installation):
         branch.first_owner = branch.first_owner or fact.login
     if known is not None and known.suspended and not fact.suspended:
-        deliveries.read_again(branch, known.at, index, fact.installation)  # no webhooks came
+        # No webhooks came while the installation was suspended.
+        deliveries.read_again(branch, known.at, index, fact.installation)
     graph.bump(branch, keys.REPOSITORIES, index)
 
 
@@ -152,7 +153,10 @@ def _remove_repository(
     branch.left = branch.left.set(repo, index)
     imports.end(branch, repo)
     imports.SCANS.discard(branch, repo)
-    (away.keep if removed.returns else away.forget)(branch, repo)
+    if removed.returns:
+        away.keep(branch, repo)
+    else:
+        away.forget(branch, repo)
     graph.remove_repository(branch, repo, index)
 
 

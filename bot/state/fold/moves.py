@@ -54,10 +54,11 @@ def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
     home = branch.repositories.get(to.repo)
     heard = home is not None and home.installation is not None
     texts = {}
-    for origin in branch.origins_of.get(item, ()) if heard else ():
-        there = replace(origin, item=to)
-        if there not in branch.statements and origin in branch.statements:
-            texts[origin] = there
+    if heard:
+        for origin in branch.origins_of.get(item, ()):
+            there = replace(origin, item=to)
+            if there not in branch.statements and origin in branch.statements:
+                texts[origin] = there
     for origin, there in texts.items():
         graph.place(branch, there, _retold(branch.statements[origin], item, to))
     for link in branch.links_of.get(item, ()):

@@ -242,7 +242,7 @@ def _keep_own(branch: State, pending: Pending, done: Done, index: Index, now: In
         left = before or Own(None, None, Index(0), now)
         branch.own = branch.own.set(place, replace(left, details=details))
     elif stands:
-        # Another text that is there already was written by a try without an answer.
+        # If a new text was on GitHub already, an attempt that got no response wrote it, so it counts as written now.
         at = before.at if before and done.already and done.text == before.text else now
         edited = before is not None and before.comment == done.comment
         names = {*pending.names, *(before.names if before and edited else ())}
