@@ -53,7 +53,7 @@ class Action:
 class Actions:
     """Actions inside a fact or a table. Not a tuple, so that msgspec asks the codec to write their kinds."""
 
-    __slots__ = ("_all",)
+    __slots__ = ("_actions",)
 
     def __init__(self, *actions: Action) -> None:
         self._all = actions

@@ -232,8 +232,12 @@ def _at_once(
 def tagged_today() -> Any:
     """The type of a :class:`Tagged` value of version 1 whose ``data`` is decoded with the document."""
     nouns = {kind: NOUNS[kind] for kind in ALL_KINDS.rows if NOUNS[kind] not in get_args(Payload)}
-    today = tuple(_today(*one) for one in nouns.items() if upcasters.current(one[0]) == 1)
-    return Union[today]  # noqa: UP007 it is made here
+    today = tuple(
+        _today(kind, record_type)
+        for kind, record_type in nouns.items()
+        if upcasters.current(kind) == 1
+    )
+    return Union[today]  # noqa: UP007 the union is built at run time
 
 
 def _today(kind: str, noun: type) -> type:

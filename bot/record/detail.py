@@ -41,7 +41,7 @@ Found = TypeVar("Found", bound=Detail)
 class Details:
     """The details of one entry, in order. Not a tuple, so that msgspec asks the codec how to encode them."""
 
-    __slots__ = ("_all",)
+    __slots__ = ("_details",)
 
     def __init__(self, *found: Detail) -> None:
         self._all = found

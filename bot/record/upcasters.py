@@ -35,11 +35,11 @@ def _decided(document: Document) -> Document:
     lacks = observed.pop("lacks", None)
     proposals = observed.pop("proposals", ())
     moved = {"related": ("relation-seen", "present"), "redraft": ("redrafted", "text")}
-    observed["details"] = [
-        *_details(observed, moved),
-        *({"kind": "lacks", "data": one} for one in (lacks,) if one is not None),
-        *({"kind": "proposal-seen", "data": one} for one in proposals),
-    ]
+    details = list(_details(observed, moved))
+    if lacks is not None:
+        details.append({"kind": "lacks", "data": lacks})
+    details.extend({"kind": "proposal-seen", "data": one} for one in proposals)
+    observed["details"] = details
     return document
 
 
