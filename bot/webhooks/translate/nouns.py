@@ -42,7 +42,7 @@ class Texts:
 class TextCollector:
     """Collects the texts of one delivery while it is translated."""
 
-    __slots__ = ("_ids", "delivery", "texts")
+    __slots__ = ("_callbacks", "delivery", "texts")
 
     def __init__(self, delivery: DeliveryId, ids: Texts) -> None:
         self.delivery = delivery
