@@ -95,15 +95,15 @@ class Leader:
         around = self._around
         context.begin(persistent=persistent)
         self._surveying = SurveyWorker(context)
-        self._deciding = (DecisionWorker if self._decides else _Onlooker)(
-            context, around, self._surveying
-        )
+        decider_type = DecisionWorker if self._decides else _Onlooker
+        self._deciding = decider_type(context, around, self._surveying)
         self._importing = ImportWorker(context, around)
         self._acting = ActionWorker(context, around, self._importing, self._surveying.lost)
         self._reconciling = ReconcileWorker(context, self._inbox)
         kept = {type(work): work for work in self._features if work.persistent and not persistent}
         self._features = tuple(kept.get(type(work), work) for work in self._works())
-        self._received, self._decided = self._hooks("received"), self._hooks("decided")
+        self._received = self._hooks("received")
+        self._decided = self._hooks("decided")
         self._taking_over = context.contact.taking_over = self._is_outgrown()
         context.scheduler.start(self._surveying.run())
         context.scheduler.start(self._deciding.run())
@@ -187,5 +187,7 @@ class Leader:
         return [hook for hook in hooks if hook.__func__ is not idle]
 
     def _sweep(self) -> None:
-        for cause, sweep in () if self._taking_over else sweeps(self._context.state):
+        if self._taking_over:
+            return
+        for cause, sweep in sweeps(self._context.state):
             self._context.scheduler.start(self._context.propose(Received(sweep), cause))

@@ -152,7 +152,9 @@ class ActionWorker:
         """The sessions that a reply shows, and its searches. An unreadable session is reported, not waited for."""
         found = dict[Message, object]()
         context = self._context
-        for message in action.messages if isinstance(action, Reply) else ():
+        if not isinstance(action, Reply):
+            return found
+        for message in action.messages:
             row = wordings()[type(message)]
             if context.session and row.session:
                 try:
@@ -161,7 +163,7 @@ class ActionWorker:
                     context.warn(f"a reply shows only a part of a session: {error}")
             home = context.state.repositories.get(action.item.repo)
             if row.search and home and message not in found:
-                words = context.history.text  # the cache of texts is not made for threads
+                words = context.history.text  # the cache of texts is not thread-safe
                 audience = Audience(context.state, words, context.pages, home.snapshot, context.now)
                 found[message] = await context.in_thread(partial(row.search, message, audience))
         return found
@@ -226,7 +228,9 @@ class ActionWorker:
             refused = None
         else:
             if isinstance(end, GivenUp) and end.status is None and context.since > since:
-                end = Postponed(end.reason, context.now, end.uncertain)  # it ran through a sleep
+                end = Postponed(
+                    end.reason, context.now, end.uncertain
+                )  # the machine slept meanwhile
             refused = None if settling else _refused(task, known, end)
         await self._write_down(task.id, pending, end, refused)
         if isinstance(task.action, Reply):

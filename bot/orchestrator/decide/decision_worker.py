@@ -333,7 +333,9 @@ def decision_on(
 ) -> Decided | None:
     """The decision as it will be in the log; ``None`` if everything must be gathered again."""
     if state is not gathered.state and not gathered.wanted.issuperset(keys_read(inbound, state)):
-        return None  # it matters elsewhere, too, since a decision that was made meanwhile
+        return (
+            None  # after a decision that was made meanwhile, it reads keys that were not gathered
+        )
     if state is not gathered.state and is_outdated(inbound, gathered.state, state):
         return None
     observed = gathered.observed(now)

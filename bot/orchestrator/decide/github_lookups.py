@@ -107,7 +107,8 @@ class Questions:
         self._padding: set[IssueRef] = set()
         """The items whose answer is not used: see :meth:`_is_padded`."""
         for one in NEEDS.rows:
-            self._actors |= dict.fromkeys(one.people(inbound, state) if one.people else ())
+            if one.people:
+                self._actors |= dict.fromkeys(one.people(inbound, state))
         if isinstance(inbound, OperatorSpoke):
             meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
             self._hear(meant, None, None)
@@ -132,9 +133,8 @@ class Questions:
             self._actors[incoming.by] = None
             written_in = self._spoken_in.id if self._spoken_in else incoming.origin.item.repo
             if written_in != incoming.origin.item.repo and written_in in self._state.repositories:
-                self._elsewhere[incoming.by, written_in] = (
-                    None  # The issue was transferred from there.
-                )
+                # The issue was transferred from there.
+                self._elsewhere[incoming.by, written_in] = None
         at = incoming.at if self._imported else FOREVER
         self._name([claim.mention for claim in reading.claims], self._spoken_in, at)
         item = self._own or self._state.items.get(incoming.origin.item)
@@ -319,7 +319,8 @@ class Questions:
         id_ = IssueId(repository.id, ref.number)
         item = known = self._state.items.get(id_) if ref in self._unserved else None
         if stands != wanted:
-            # these readers may not know the new repository of a transferred item; an upstream one still ends
+            # The item was transferred, and the readers may not know its new repository.
+            # An upstream item still gets its new state, so that it can end.
             item = known and replace(known, state=found.state, updated_at=found.updated_at)
         elif known is None or (known.state, known.updated_at) != (found.state, found.updated_at):
             item = self._snapshot(id_, found)

@@ -159,9 +159,10 @@ async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
     for subject in subjects:
         named = (item_named(mention, thread.id, where, state) for mention in subject.items)
         wanted = {*subject.hindered_by, *subject.inspects}
-        for item in filter(None, named if wanted else ()):
-            for other in list_watched(item, subject, state):
-                watched.setdefault(other, set()).update(wanted)
+        if wanted:
+            for item in filter(None, named):
+                for other in list_watched(item, subject, state):
+                    watched.setdefault(other, set()).update(wanted)
         if await thread.is_revoked(subject, heard.incoming.origin):
             found.append(Change(thread.id, Hindrance.OVERRULED))
     for item, hindrances in watched.items():
@@ -170,8 +171,14 @@ async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
             continue
         home = state.repositories.get(item.repo)
         if home and home.installation and may_know(state, item.repo, where.id):
-            there = home.snapshot, home.installation
-            other_item = _Item(item, *there, thread.since, thread.asked, thread.asking)
+            other_item = _Item(
+                id=item,
+                home=home.snapshot,
+                installation=home.installation,
+                since=thread.since,
+                asked=thread.asked,
+                asking=thread.asking,
+            )
             found += await other_item.list_changes(hindrances)
     return tuple(found)
 

@@ -95,7 +95,8 @@ def _moved(
             yield Moved(link.source, ends(link), waits=link.relation is Relation.DEPENDS_ON)
             yield Moved(link.target, ends(link))
     if isinstance(inbound, (RepositoryChanged, InstallationChanged)):
-        yield from {  # all that showed a name, or what its readers may know
+        # Any linked item may show the repository's name, or have readers who may now know more or less.
+        yield from {
             Moved(item, ends(link), face=True, reported=True)
             for link in before.links
             for item in (link.source, link.target)

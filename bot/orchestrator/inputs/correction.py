@@ -21,7 +21,7 @@ def mistaken(heard: ReadText, wrong: Collection[str], known: State) -> tuple[str
     """The commands of a text that are mistakes now: the new ones in ``wrong``, and older ones that are still there."""
     origin = heard.incoming.origin
     old = before(origin, known)
-    if heard.stands:  # else a newer text is there, which was looked at already
+    if heard.stands:  # Otherwise a newer version of the text has been checked already.
         old = old.intersection(digest(origin, key) for key in heard.keys)
     return tuple(sorted(old.union(wrong)))
 

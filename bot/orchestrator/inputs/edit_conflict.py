@@ -122,7 +122,7 @@ def _replaced(
         for one in ours
         if one.at >= newest[-1].at and not (tied and (one.replaced, one.words) in put)
     }
-    # Putting back what a restore has just replaced on purpose would begin a quarrel of ecos with itself.
+    # Restoring what a restore has just replaced on purpose would make ecos undo its own writes in a loop.
     edits -= {over for over, text in put if tied and text == stands}
     found = [one for one in newest if one.words != stands and one.words in edits - {None}]
     return found[-1] if found else None

@@ -59,7 +59,7 @@ class _Resolver:
     known: State
 
     def resolve_entry(self, entry: Entry) -> PlanEntry:
-        # Other owners' items are followed only as dependencies, so as work they are mere words.
+        # Other owners' items are followed only as dependencies. Listed as work, they count as plain text.
         stands = [
             mention
             for mention in entry.stands

@@ -92,7 +92,8 @@ class IncomingText:
         return self.by.bot and not self.by_agent
 
 
-_WITH_SOURCE = Webhook | TextDue | PageListed  # made once: that takes longer than the check
+# The union is built only once, since building it takes longer than the isinstance check.
+_WITH_SOURCE = Webhook | TextDue | PageListed
 _DELETED = (RepositoryChange.DELETED, InstallationChange.DELETED)
 
 
@@ -108,10 +109,10 @@ def place_of(
     source = source_of(inbound)
     if source is not None:
         return source.repository, source.installation
-    known = (
-        state.repositories.get(inbound.item.repo) if isinstance(inbound, FeatureInbound) else None
-    )
-    return (known.snapshot, known.installation) if known else (None, None)
+    if not isinstance(inbound, FeatureInbound):
+        return None, None
+    repository = state.repositories.get(inbound.item.repo)
+    return (repository.snapshot, repository.installation) if repository else (None, None)
 
 
 def spoken_in(inbound: Inbound) -> RepositorySnapshot | None:
@@ -206,9 +207,8 @@ def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[Incoming
         return ()
     if isinstance(inbound, ItemWritten) and inbound.replaced and is_bots_edit(inbound, known, me):
         return (_find_displaced(inbound, known),)
-    return tuple(
-        [_of_agent(one, known, me) if one.by.bot else one for one in _spoken(inbound, known, me)]
-    )
+    texts = _spoken(inbound, known, me)
+    return tuple([_of_agent(text, known, me) if text.by.bot else text for text in texts])
 
 
 def is_bots_edit(written: ItemWritten, known: State, me: UserId) -> bool:
@@ -310,8 +310,8 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
                 return tuple(replace(text, listed=True) for text in texts)
             if change is ItemChange.EDITED and rewritten:
                 return _body(item, source.sender, known, rewriting=True)
-            # nor does an edit of the title alone. If the body is new all the same, it counts as its author's until the
-            # webhook of its edit comes.
+            # Other changes, such as an edit of the title alone, say nothing new. If the body is new all the same, it
+            # counts as its author's until the webhook of its edit comes.
             return _body(item, item.author, known)
         case _:
             return ()

@@ -189,7 +189,9 @@ def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
 
 
 def _is_of_pull(text: IncomingText, inbound: Inbound, known: State) -> bool:
-    item = None if text.origin.comment else item_of(inbound) or known.items.get(text.origin.item)
+    if text.origin.comment:
+        return False
+    item = item_of(inbound) or known.items.get(text.origin.item)
     return item is not None and item.kind is ItemKind.PULL_REQUEST
 
 

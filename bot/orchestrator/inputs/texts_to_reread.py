@@ -54,7 +54,12 @@ def text_at(origin: Origin, state: State) -> TextDue | None:
         return None
     home = state.repositories[item.id.repo]
     # a later webhook may have stored the same description under another id than the statement has
-    text = statement.text if statement else None if origin.comment else item.body
+    if statement:
+        text = statement.text
+    elif origin.comment:
+        text = None
+    else:
+        text = item.body
     if text is None or home.installation is None or state.is_cut_off(home):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, item.author)
@@ -88,14 +93,13 @@ def made(link: Link, state: State) -> tuple[Call, IssueRef, RelationChanged] | N
     """For a ``link`` that a person had made on GitHub: a call to check it, the issue to expect, and the inbound."""
     by = state.away[link].native.by
     items = state.items
-    home, other = (state.repositories.get(end.repo) for end in (link.source, link.target))
+    home = state.repositories.get(link.source.repo)
+    other = state.repositories.get(link.target.repo)
     known = link.source in items and link.target in items
     if by is None or home is None or other is None or home.installation is None or not known:
         return None
-    source, target = (
-        IssueRef(repository.snapshot.name, end.number)
-        for repository, end in ((home, link.source), (other, link.target))
-    )
+    source = IssueRef(home.snapshot.name, link.source.number)
+    target = IssueRef(other.snapshot.name, link.target.number)
     rereading = Source(AGAIN, home.installation, home.snapshot, Actor(by.by, by.login))
     ends = (items[link.source], items[link.target])
     return (

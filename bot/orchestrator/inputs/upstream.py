@@ -27,12 +27,24 @@ def is_upstream(item: IssueId, state: State) -> bool:
 
 def followed(state: State) -> Iterator[IssueId]:
     """The upstream items that an open item depends on."""
-    unserved = {repo for repo, one in state.repositories.items() if one.installation is None}
+    unserved = {
+        repo for repo, repository in state.repositories.items() if repository.installation is None
+    }
     work = for_readers(state, None)
-    for item in sorted(one for one in state.links_of if one.repo in unserved) if unserved else ():
-        links = (one for one in work.near(item).unconfirmed if one.relation is Relation.DEPENDS_ON)
-        waiting = (*work.needed_by(item), *(one.source for one in links if one.target == item))
-        if any(work.is_open(one) and one.repo not in unserved for one in waiting):
+    if not unserved:
+        return
+    upstream_items = sorted(
+        linked_item for linked_item in state.links_of if linked_item.repo in unserved
+    )
+    for item in upstream_items:
+        links = (
+            link for link in work.near(item).unconfirmed if link.relation is Relation.DEPENDS_ON
+        )
+        dependents = (
+            *work.needed_by(item),
+            *(link.source for link in links if link.target == item),
+        )
+        if any(work.is_open(other) and other.repo not in unserved for other in dependents):
             yield item
 
 

@@ -202,7 +202,8 @@ def _answers(
     for placed, digest in zip(new, digests, strict=True):
         speaker = late_command.recall_outcome(placed.command, digest, writer)
         if in_order(placed.command):
-            yield (answered := _answer(placed.command, speaker, latest))
+            answered = _answer(placed.command, speaker, latest)
+            yield answered
             latest = latest.after(answered.facts)
         else:
             yield _answer(placed.command, speaker, situation)

@@ -112,11 +112,12 @@ def link(inbound: Inbound, situation: Situation) -> Decision:
 
 def _mentions(found: Iterable[Evidence], origin: Origin, known: State) -> Iterator[Evidence]:
     """Downgrade links to newly named items to plain mentions, so that nothing new is mirrored on GitHub."""
-    before = known.statements.get(origin)
-    named = {other_end(one.link, origin.item) for one in (before.evidence if before else ())}
+    statement = known.statements.get(origin)
+    old_evidence = statement.evidence if statement else ()
+    already_named = {other_end(old.link, origin.item) for old in old_evidence}
     for one in found:
         other = other_end(one.link, origin.item)
-        if one.link.relation is Relation.RELATES or other not in named:
+        if one.link.relation is Relation.RELATES or other not in already_named:
             yield Evidence(Link(origin.item, Relation.RELATES, other), one.words)
 
 
@@ -162,9 +163,8 @@ def _restored(known: State) -> Iterator[Fact]:
         if link.source not in known.items or link.target not in known.items:
             continue
         record = known.links.get(link)
-        if (declaration := kept.declaration) is not None and not (
-            record is not None and record.declined
-        ):
+        declaration = kept.declaration
+        if declaration is not None and not (record is not None and record.declined):
             yield LinkDeclared(link, declaration.origin, declaration.provenance, declaration.at)
         if kept.vouched is not None:
             yield LinkVouched(link, kept.vouched.provenance, kept.vouched.texts)

@@ -42,7 +42,8 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
     """The facts to record and the actions to take for ``inbound``."""
     if has_left(inbound, situation.known):
         return NOTHING
-    decision, now = (_of_page if type(inbound) is PageListed else _of_rules)(inbound, situation)
+    run_rules = _of_page if type(inbound) is PageListed else _of_rules
+    decision, now = run_rules(inbound, situation)
     if situation.observed.app.scans:
         return Decision(decision.facts)
     if _is_plain_comment(inbound, decision, situation.known):

@@ -254,12 +254,14 @@ def _installation(changed: InstallationChanged, situation: Situation) -> Iterato
         yield InstallationRemoved(changed.installation)
     else:
         yield from _account(changed, situation)
-        for repository in () if awaits_survey(changed, situation.known) else changed.added:
-            yield from _repository(repository, changed.installation, situation)
+        if not awaits_survey(changed, situation.known):
+            for repository in changed.added:
+                yield from _repository(repository, changed.installation, situation)
         yield from _reach(changed, situation.known)
     for repo in changed.removed:
         home = situation.known.repositories.get(repo)
-        if home is None or home.installation in (None, changed.installation):  # else it moved on
+        # A repository that has moved to another installation stays.
+        if home is None or home.installation in (None, changed.installation):
             yield RepositoryRemoved(repo, returns=True)
 
 
@@ -281,7 +283,8 @@ def _account(changed: InstallationChanged, situation: Situation) -> Iterator[Fac
     at = changed.at
     if known is not None and changed.at < known.at:
         if suspended and not known.suspended:
-            # it ended before ecos heard of it; what happened meanwhile is read once both are known
+            # The suspension ended before ecos heard of it. What happened meanwhile is read once its start and its
+            # end are both known.
             for was, when in ((True, at), (False, known.at)):
                 yield InstallationObserved(changed.installation, known.id, known.login, was, when)
             return

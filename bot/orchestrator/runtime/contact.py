@@ -27,7 +27,8 @@ class Contact:
         self.polls = polls
         self.taking_over = False
         self.unreachable: str | None = None
-        self.lost_at = self._answered_at = Instant(0)
+        self.lost_at = Instant(0)
+        self._answered_at = Instant(0)
         self.failing: dict[RepoId, str] = {}
         self.polled: Callable[[], Mapping[RepoId, Instant]] = dict
         self.check: Callable[[], None] = lambda: None
@@ -84,8 +85,9 @@ class Contact:
         self.unreachable = None
         self.failing.clear()
         self._warn("GitHub answers again")
-        for signal in self._resting if self.polls else ():
-            signal.set()
+        if self.polls:
+            for signal in self._resting:
+                signal.set()
 
     async def rest(self, signal: Signal, until: Instant | None) -> None:
         """Wait for ``signal``, at most until that time or the end of an outage."""

@@ -109,7 +109,8 @@ class Context:
         self.leaving: set[str] = set()
         self.stopping = False
         self.delays = Delays()
-        self.surveyed = self.upgrading = False
+        self.surveyed = False
+        self.upgrading = False
         self.unknown_rights: set[RepoId] = set()
         """The repositories with texts of a scan that must be decided again before ecos writes."""
         self.notices = Notices(ports.warn)
@@ -260,7 +261,8 @@ class Context:
         entry = committed.entry
         before = self.state
         payload = self.own.decode(entry) if committed.first else None
-        self.state = after = evolve.fold(before, committed, payload)
+        after = evolve.fold(before, committed, payload)
+        self.state = after
         self._ports.folded(before, after, payload)
         key = entry.key
         waiting = after.waiting.get(entry.key)
@@ -314,7 +316,8 @@ class Context:
             else:
                 index = receipts[-1].index
             if index > self.state.applied:
-                self._told[index] = signal = Signal(self.scheduler)
+                signal = Signal(self.scheduler)
+                self._told[index] = signal
                 await signal.wait()
             return
 
@@ -322,7 +325,8 @@ class Context:
         """Return when ``cause`` is decided or parked."""
         waiting = self.state.waiting.get(cause)
         if waiting is not None and waiting.parked is None:
-            self._undecided.setdefault(cause, []).append(signal := Signal(self.scheduler))
+            signal = Signal(self.scheduler)
+            self._undecided.setdefault(cause, []).append(signal)
             await signal.wait()
 
     async def send(self, call: Call, *, background: bool = False) -> Outcome:
@@ -364,7 +368,8 @@ class Context:
         )
 
     async def in_thread(self, work: Callable[[], Result]) -> Result:
-        return await asyncio.to_thread(work)  # not the reader: decisions wait for that
+        # Do not use the thread that parses texts, since decisions wait for it.
+        return await asyncio.to_thread(work)
 
     def is_slow(self, item: IssueId) -> bool:
         """Whether texts for ``item`` must be rendered off the event loop. A proposal reads all links."""
@@ -398,7 +403,8 @@ class Context:
         for one in self.history.by_key(proposal.key):
             if (one.entry.kind, one.entry.key, one.entry.payload) == wanted:
                 return one.entry.index
-        self._late[wanted] = signal = Signal(self.scheduler)
+        signal = Signal(self.scheduler)
+        self._late[wanted] = signal
         await signal.wait()
         return self.state.applied
 

@@ -36,8 +36,8 @@ class Locks:
 
     @contextmanager
     def _held(self, keys: Collection[str]) -> Iterator[None]:
-        mine = sorted(keys)
-        writer = object()  # the order of a set differs between processes
+        mine = sorted(keys)  # The order of a set differs between processes.
+        writer = object()
         self._writer.update(dict.fromkeys(mine, writer))
         try:
             yield
@@ -65,4 +65,4 @@ class Locks:
                 return
             if not behind:
                 self._behind.pop(key, None)
-            self._free.popleft()  # if it was taken again, the end of that wakes the rest
+            self._free.popleft()  # If the key was locked again, that release wakes the rest.

@@ -45,7 +45,8 @@ class Signal:
             self._set = False
             return
         assert self._future is None, "one coroutine waits for a signal"
-        self._future = future = asyncio.get_running_loop().create_future()
+        future = asyncio.get_running_loop().create_future()
+        self._future = future
         self._scheduler.resting += 1
         self.until = until
         if until is not None:
@@ -56,7 +57,8 @@ class Signal:
         finally:
             if future.cancelled():
                 self._scheduler.resting -= 1
-            self._future = self.until = None
+            self._future = None
+            self.until = None
 
     @property
     def waits(self) -> bool:

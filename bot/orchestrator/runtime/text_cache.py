@@ -37,7 +37,9 @@ class TextCache:
         read = dict[TextId, str | None]()
         forgotten = self.forgotten
         yield lambda text: self._kept.get(text) or read.setdefault(text, self._read(text))
-        for text, content in read.items() if forgotten == self.forgotten else ():
+        if forgotten != self.forgotten:
+            return
+        for text, content in read.items():
             if content and text not in self._kept:
                 self._keep(text, content)
 

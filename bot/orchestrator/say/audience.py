@@ -84,11 +84,9 @@ class Audience:
     @property
     def language(self) -> Language:
         """The language of the thread's repository; on the terminal English."""
-        return (
-            Language.ENGLISH
-            if self.where is None
-            else settings_for(self.state, self.where).language
-        )
+        if self.where is None:
+            return Language.ENGLISH
+        return settings_for(self.state, self.where).language
 
     @property
     def reads_statuses(self) -> bool:

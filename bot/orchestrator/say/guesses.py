@@ -13,7 +13,9 @@ def guesses(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
     """The guesses in the texts that prove ``mentions``, each with its words, unless the link is known."""
     found: dict[Link, Proof] = {}
     for mention in mentions:
-        for link, proof in _guessed(mention, state) if mention.relation is Relation.RELATES else ():
+        if mention.relation is not Relation.RELATES:
+            continue
+        for link, proof in _guessed(mention, state):
             if link not in state.links and not has_pull_as_parent(link, state):
                 found.setdefault(link, proof)
     return found
@@ -23,6 +25,8 @@ def _guessed(mention: Link, state: State) -> Iterator[tuple[Link, Proof]]:
     for proof in state.links[mention].live:
         item = proof.origin.item
         statement = state.statements.get(proof.origin)
-        for one in statement.evidence if statement else ():
+        if not statement:
+            continue
+        for one in statement.evidence:
             if one.link == mention and one.guess is not None:
                 yield one.guess.link(item, other_end(mention, item)), proof

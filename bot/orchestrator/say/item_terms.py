@@ -30,7 +30,8 @@ def item_terms(audience: Audience) -> Iterator[tuple[IssueId, Terms]]:
 
 
 def terms_of(item: ItemSnapshot, audience: Audience) -> Terms:
-    title, body = (audience.words(text) if text else None for text in (item.title, item.body))
+    title = audience.words(item.title) if item.title else None
+    body = audience.words(item.body) if item.body else None
     return terms_in(title or "", body or "")
 
 

@@ -58,7 +58,7 @@ def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
 
 
 def order_of(
-    items: Iterable[IssueId], audience: Audience, rank: Rank = lambda one: one
+    items: Iterable[IssueId], audience: Audience, rank: Rank = lambda item: item
 ) -> MergeOrder:
     """The order for ``items`` and their dependencies. ``rank`` sorts those that can merge at the same time."""
     steps = _steps(items, audience)
@@ -69,11 +69,15 @@ def order_of(
         for one, step in sorted(steps.items())
         if one in left and is_pull(one, audience)
     ]
+    free = tuple(steps[one] for one in done if is_pull(one, audience))
+    stopped.sort(key=lambda step: _only_behind(step, audience))
+    cycles = find_cycles(left, lambda one: left.intersection(steps[one].first))
+    pulls = filter(lambda one: is_pull(one, audience), steps)
     return MergeOrder(
-        tuple(steps[one] for one in done if is_pull(one, audience)),
-        tuple(sorted(stopped, key=lambda step: _only_behind(step, audience))),
-        tuple(islice(find_cycles(left, lambda one: left.intersection(steps[one].first)), CYCLES)),
-        tuple(_halves(filter(lambda one: is_pull(one, audience), steps), audience)),
+        free=free,
+        stopped=tuple(stopped),
+        circles=tuple(islice(cycles, CYCLES)),
+        halves=tuple(_halves(pulls, audience)),
     )
 
 
@@ -104,7 +108,8 @@ def _steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueId, Step]
     while ahead:
         one = ahead.pop()
         if one not in steps and audience.open(one):
-            steps[one] = step = _step(one, audience)
+            step = _step(one, audience)
+            steps[one] = step
             ahead += (*step.first, *(wait.item for wait in step.waits))
     return steps
 

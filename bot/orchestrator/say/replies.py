@@ -106,10 +106,8 @@ def _help(message: HelpShown, audience: Audience) -> str:
         commands = [{"usage": row.usage, "help": row.help(language)} for row in catalogue()]
         return TEXTS[language].help_list(commands=commands)
     if row is None:
-        common, others = (
-            [_help_line(row, language) for row in catalogue() if row.common is wanted]
-            for wanted in (True, False)
-        )
+        common = [_help_line(spec, language) for spec in catalogue() if spec.common]
+        others = [_help_line(spec, language) for spec in catalogue() if not spec.common]
         return TEXTS[language].help_folded(common=common, others=others)
     return TEXTS[language].help_one(
         usage=row.usage,
@@ -242,7 +240,9 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
 def _unfound(item: IssueId, audience: Audience) -> str:
     """The notice about stated dependencies of ``item`` that its own readers cannot find."""
     if references := audience.work.unresolved(item):
-        places = dict.fromkeys(_describe_place(found, audience) for found in references[:PARTLY])
+        places = dict.fromkeys(
+            _describe_place(reference, audience) for reference in references[:PARTLY]
+        )
         return TEXTS[audience.language].check_references(places=Markdown(", ").join(places))
     home = audience.state.repositories[item.repo].snapshot
     found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()

@@ -64,7 +64,8 @@ def texts_of(item: IssueId, state: State) -> dict[Origin, TextId]:
     """The description of ``item``, and the comments that state a dependency and have the right to."""
     known = state.items.get(item)
     found = {Origin(item): known.body} if known is not None and known.body else {}
-    for origin in state.origins_of.get(item, ()) if known else ():
+    origins = state.origins_of.get(item, ()) if known else ()
+    for origin in origins:
         statement = state.statements[origin]
         counts = statement.provenance.right.covers(Permission.TRIAGE) or (
             known and statement.provenance.by == known.author.id

@@ -42,8 +42,9 @@ def unlinking(link: Link, audience: Audience) -> str:
 def linking(link: Link, audience: Audience, command: str = "link") -> str:
     """The command that states ``link``."""
     relation = canonical_word(link.relation, inverse=False)
-    ends = audience.short(link.target), audience.short(link.source)
-    return f"/ecos {command} {ends[0]} as {relation} from {ends[1]}"
+    target = audience.short(link.target)
+    source = audience.short(link.source)
+    return f"/ecos {command} {target} as {relation} from {source}"
 
 
 def native_name(link: Link, audience: Audience) -> Markdown:
@@ -53,13 +54,14 @@ def native_name(link: Link, audience: Audience) -> Markdown:
 
 def cut(rows: Iterable[str], share: int) -> list[str]:
     """The first of ``rows`` that fit into ``share`` code points. Those behind them are not even rendered."""
-    kept: list[str] = []
+    fitting: list[str] = []
+    remaining_chars = share
     for row in rows:
-        share -= len(row) + 1
-        if share < 0:
+        remaining_chars -= len(row) + 1
+        if remaining_chars < 0:
             break
-        kept.append(row)
-    return kept
+        fitting.append(row)
+    return fitting
 
 
 def listed(rows: Sequence[str], audience: Audience, most: int = ROWS) -> Sequence[str]:

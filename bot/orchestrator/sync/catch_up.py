@@ -74,7 +74,8 @@ class CatchUp:
         self.gave_up: Callable[[], None] = lambda: None
         self._asked = Counter[str]()
         self._failures = Counter[str]()
-        self._paused = self._many = False
+        self._paused = False
+        self._many = False
         for cause, missed in context.state.missed.items():
             self.add(cause, missed.at)
 
@@ -113,7 +114,8 @@ class CatchUp:
                 await self._due.wait()
             self._many |= len(context.state.missed) > FEW
             batch = self._next()
-            read = await context.scheduler.together([self._get(*one) for one in batch.items()])
+            fetches = [self._get(cause, missed) for cause, missed in batch.items()]
+            read = await context.scheduler.together(fetches)
             for (cause, missed), payload in zip(batch.items(), read, strict=True):
                 if isinstance(payload, bytes):
                     await self._receive(cause, missed, payload)
@@ -150,7 +152,7 @@ class CatchUp:
 
     async def _get(self, cause: str, missed: DeliveryMissed) -> bytes | Outage | None:
         """The payload, or the outage that prevents reading it; ``None`` if it arrives another way."""
-        if self._holds(cause):  # it arrived while it was noted
+        if self._holds(cause):  # The webhook arrived while it was being logged as missing.
             await self._ignore(cause)
             return None
         first = not (self._asked[cause] or self._failures[cause])

@@ -105,7 +105,8 @@ class FollowUps(FeatureWorker):
         day = self._day
         self._day = now // DAY
         if before is not None and (seeds := changed(items, before, state)):
-            work, earlier = (for_readers(one, None, now) for one in (state, before))
+            work = for_readers(state, None, now)
+            earlier = for_readers(before, None, now)
             reshaped = affected(seeds, partial(shape, work=earlier), work)
             found = {*reshaped}
             news = await self._news(reshaped, earlier, work)
@@ -167,7 +168,8 @@ class FollowUps(FeatureWorker):
         self, item: IssueId, since: Index | None, audience: Audience
     ) -> Iterable[Inbound]:
         context = self._context
-        if item in audience.work.masters:  # with a model of its own, to learn what it depends on
+        if item in audience.work.masters:
+            # A master issue gets a model of work of its own, which records the items that it depends on.
             audience = self._audience(audience.state, item.repo)
             if context.is_slow(item):
                 return await context.rendered(

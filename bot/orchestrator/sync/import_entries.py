@@ -85,7 +85,8 @@ class Entries:
             batch.new += texts.all
         batch.step = step
         await work.say_page("items", batch)
-        for found in filter(self._is_news, page):  # a webhook came first, and said less
+        # A webhook with fewer details may have been decided before the page, so check each item again.
+        for found in filter(self._is_news, page):
             await self._item(found)
 
     async def bodies(self, numbers: Iterable[int], step: ImportStep | None = None) -> None:
@@ -182,7 +183,8 @@ class Entries:
         """The rights in this repository, which its decisions use from now on."""
         work = self.work
         if self._asking is not None:
-            self._asking.append(answered := Signal(work.context.scheduler))
+            answered = Signal(work.context.scheduler)
+            self._asking.append(answered)
             await answered.wait()
         if work.repo not in work.around.rights:
             self._asking = waiting = list[Signal]()

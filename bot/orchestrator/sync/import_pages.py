@@ -171,7 +171,8 @@ class Importer:
         changed = self.work.changed
 
         async def take(page: Sequence[listing.CommentRead], step: ImportStep) -> None:
-            short = changed is not None and step.onward is None  # not worth an entry
+            # The last step of a list of changes is not worth a log entry.
+            short = changed is not None and step.onward is None
             await self.entries.comments(page, None if short else step)
 
         await self._pages(
@@ -219,9 +220,10 @@ class Importer:
         except Exception as error:
             body = outcome.body if isinstance(outcome, Answer) and outcome.status == 200 else None
             found: list[Any] = []
-            for one in body if isinstance(body, list) else ():
-                with suppress(Exception):  # it is parked below
-                    found += read(Answer(200, body=[one]))
+            if isinstance(body, list):
+                for one in body:
+                    with suppress(Exception):  # The error is parked below.
+                        found += read(Answer(200, body=[one]))
             if isinstance(error, Outage) and not found:
                 raise
             park(self.work.context, error, f"reading a page of {what}", repo=self.work.repo)

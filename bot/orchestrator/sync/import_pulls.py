@@ -43,7 +43,8 @@ class PullImporter:
             due = [pull for pull in pulls if self._is_due(pull)]
             branches = await self._list_branches(due)
             await self._log_pulls([*self._select_telling(due, branches)])
-            # A merge meanwhile could not carry along the changes that were logged only now.
+            # Repeat if a pull request was merged meanwhile: its merge could not carry along
+            # the changes on its branch that were logged only now.
             merged = _merged_among(self._find_pulls())
             has_waiting = any(is_on_side_branch(pull, self._work.state) for pull in merged)
             if not has_waiting or merged == _merged_among(pulls):

@@ -165,7 +165,8 @@ class Relations:
         if not (same and own and there) or self._native(link) != before or self._in_hand(link):
             return
         texts = work.texts(Place(other.repo, other.number))
-        at_least = max(own.updated_at, before.heard_at)  # a relation may not move an item's time
+        # A change of a relation does not always advance the item's update time.
+        at_least = max(own.updated_at, before.heard_at)
         near = replace(own, body=None, updated_at=at_least)
         far = texts.item(replace(found, body=None))
         ends = (near, far) if other == link.target else (far, near)

@@ -157,7 +157,7 @@ class ImportWorker:
             for installation in sorted({*map(self._home, self.context.state.imports)}):
                 if installation not in self._homes:
                     self._homes.add(installation)
-                    # its first import is registered at once, since updates on GitHub must wait for it
+                    # Register the first import at once, since updates on GitHub must wait for it.
                     first = self._next(installation)
                     self.context.scheduler.start(self._import_all(installation, first))
             times = (one.again for one in self._progress.values())
@@ -216,7 +216,8 @@ class ImportWorker:
         progress.again = NEVER
         if unread:
             pause = min(self.context.limits.suspended << min(progress.ends, MOST_DOUBLINGS), DAY)
-            progress.ends, progress.again = progress.ends + 1, Instant(now + pause)
+            progress.ends += 1
+            progress.again = Instant(now + pause)
             why = f"not complete: {'; '.join(unread.values())}"
             self.context.delays.note(import_work(repo), why, progress.again, now, planned=True)
             self._name_missing()
@@ -275,7 +276,8 @@ class ImportWorker:
             self._refused.clear()
             for one in self._progress.values():
                 if one.again != NEVER:
-                    one.ends, one.again = 0, Instant(0)
+                    one.ends = 0
+                    one.again = Instant(0)
             self._wanted.set()
         if isinstance(inbound, (ItemDeleted, ItemTransferred)):
             for work in self._works.values():

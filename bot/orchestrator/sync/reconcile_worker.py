@@ -48,7 +48,8 @@ class ReconcileWorker:
     def __init__(self, context: Context, inbox: Inbox) -> None:
         self._context = context
         self._inbox = inbox
-        self._seen_to = self._told = Instant(0)
+        self._seen_to = Instant(0)
+        self._told = Instant(0)
         self._catch_up = CatchUp(context, inbox.holds, inbox.receive)
         self._listed_at: Instant | None = None
         """All that GitHub sent before then has arrived, or is logged as missing."""
@@ -65,7 +66,7 @@ class ReconcileWorker:
         context.scheduler.start(self._report_freshness())
         resumed = context.watch(lambda _: context.since)
         failures = 0
-        # what was lost right before the term is too young for the first check
+        # The second check comes early: what was lost right before this term is too recent for the first.
         pause = Duration(min(context.limits.reconcile, context.limits.grace + SECOND))
         while True:
             due = Instant(context.now + pause)

@@ -136,7 +136,7 @@ async def _gone(
         if known.installation != installation.id or repo in listed or installation.suspended:
             continue
         name = known.snapshot.name
-        # a name that another repository has today leads there, so it cannot be used to ask
+        # If another repository has this name now, a request by name would ask about that one.
         if name.folded() in taken or not await is_served(send, installation.id, name, state.policy):
             gone.append(repo)
     return tuple(gone)

@@ -41,7 +41,8 @@ class SurveyWorker:
         self.opened: Callable[[], None] = lambda: None
         self._due = context.watch(lambda state: state.installations)
         context.watch(lambda state: state.left, self._due)
-        context.watch(lambda _: context.since, self._due)  # a timer stands still in a sleep
+        # Wake up when the machine resumes, since timers stand still while it sleeps.
+        context.watch(lambda _: context.since, self._due)
         self._left = context.state.left
         """``state.left`` at the start of the last survey."""
         self._wanted = True

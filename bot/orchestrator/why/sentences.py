@@ -130,7 +130,10 @@ class Sentences(LogText):
                 return f"{_name_sender(source)} pushed changes of {', '.join(changed)}"
             case WorkflowRan(_, run, cancelled=cancelled):
                 name = f" {self.text(run.name)}" if run.name else ""
-                end = "was cancelled" if cancelled else "failed" if run.failed else "passed"
+                if cancelled:
+                    end = "was cancelled"
+                else:
+                    end = "failed" if run.failed else "passed"
                 return f"{run.kind}{name} {end} on {run.commit[:7]}"
 
     def asked(self, observed: Observed, inbound: Inbound | None) -> list[str]:

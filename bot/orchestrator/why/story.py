@@ -96,7 +96,10 @@ class Story:
                 for place, file in files:
                     known = self.say.audience.state.repositories.get(place.repo)
                     name = str(known.snapshot.name) if known else "a repository that is gone"
-                    what = "gone" if file is None else "with mistakes" if file.wrong else "in force"
+                    if file is None:
+                        what = "gone"
+                    else:
+                        what = "with mistakes" if file.wrong else "in force"
                     yield f"{place.path} of {name}: {what}"
             case TermStarted(term):
                 yield f"{self._led(term)} began"

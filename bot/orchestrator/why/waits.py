@@ -68,7 +68,9 @@ def _why(group: Backlog, state: State, history: Reading, report: Mapping[str, An
     named = [delays[work] for work in (*group.works, SURVEY) if work in delays]
     if named:
         return f"{named[0]['why']}; tried again at {_minute(named[0]['until'])}"
-    return (_failed(group, state, history) if group.what is WaitKind.UPDATES else None) or AT_WORK
+    if group.what is WaitKind.UPDATES:
+        return _failed(group, state, history) or AT_WORK
+    return AT_WORK
 
 
 def _failed(group: Backlog, state: State, history: Reading) -> str | None:
