@@ -153,15 +153,17 @@ def _auth(
     if settings.user is not None:
         return settings.user
     key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
-    return AppAuth(str(settings.app_id), key, machine)  # it learns GitHub's time by itself
+    # AppAuth gets the uncorrected clock, since it learns GitHub's time by itself.
+    return AppAuth(str(settings.app_id), key, machine)
 
 
 def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None) -> LoopLimits:
     """The limits with the way to poll, and the budgets for language models from the settings."""
     polling = timeouts.polling if settings.poll else timeouts.slow_polling
     limits = replace(timeouts.loop, polling=polling, asleep=TOLERANCE if clock else None)
-    if settings.pbft is not None:  # else a liar could park a cause by superseding its decision
-        # and its replicas accept only what GitHub signed
+    if settings.pbft is not None:
+        # With a limit on superseded decisions, a lying replica could park a cause by superseding its decision.
+        # Polling is off, since the replicas accept only what GitHub signed.
         limits = replace(limits, superseded=sys.maxsize, polling=None)
     elif settings.dashboard is not None:
         limits = replace(limits, finds_plan_files=True)
@@ -234,9 +236,10 @@ class Bot:
         self.crews: Crews = WordMatcher()
         queued: Crews = self.crews
         if settings.crews is not None:
-            self.crews, queued = CrewPool(settings.crews), QueuedCrews(queues[CREWS], access.state)
+            self.crews = CrewPool(settings.crews)
+            queued = QueuedCrews(queues[CREWS], access.state)
             self.performers[CREWS] = performer(self.crews, settings.crews.model)
-        # GitHub makes no narrower token of a user's, so no worker can read pages then
+        # GitHub cannot derive a narrower token from a user's, so with such a token no worker can read pages.
         github = adapters.github(self._attributed(self._user or pages))
         folded = self._folded
         self.sessions = self._sessions(adapters)
