@@ -306,8 +306,12 @@ class Filling:
             match = DURATION.fullmatch(" ".join(one.text for one in words))
             if match is not None:
                 self.at += count
-                unit = HOUR if match["hours"] else DAY if match["days"] else 7 * DAY
-                return Duration(int(match["count"]) * unit)
+                amount = int(match["count"])
+                if match["hours"]:
+                    return Duration(amount * HOUR)
+                if match["days"]:
+                    return Duration(amount * DAY)
+                return Duration(amount * 7 * DAY)
         return None
 
     def _since(self, keyword: Word, word: Word) -> date | Duration:
@@ -326,8 +330,9 @@ class Filling:
         if found is None:
             near = likeness(word.text, self.topics)
             raise self.refusal(MistakeKind.UNKNOWN_COMMAND, word, near)
-        self.at += found[1]
-        return found[0]
+        topic, word_count = found
+        self.at += word_count
+        return topic
 
     def _item(self) -> Mention | None:
         """The item named here, in one word, or in two if the first is an alias."""
@@ -350,9 +355,10 @@ class Filling:
         found = relation_at(self.words[self.at :], self.grammar)
         if found is None:
             return None
-        self.at += found[1]
+        relation, word_count = found
+        self.at += word_count
         self.object_at = self.at if self.filled.target else None
-        return found[0]
+        return relation
 
     def _near_relation(self, word: Word) -> str | None:
         known = {*canonical_words(), *(one.replace(" ", "-") for one in self.grammar.words)}

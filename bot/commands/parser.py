@@ -87,8 +87,10 @@ def _rows(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
 def _unread_rows(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
     """(start, end) of the lines that address the bot below where reading stopped, except those in fenced code."""
     source = document.source
+    if document.read_to >= len(source):
+        return
     fence = ""
-    for row in _ROW.finditer(source) if document.read_to < len(source) else ():
+    for row in _ROW.finditer(source):
         mark = _FENCE.match(row[0])
         if fence:
             closes = mark and mark[1].startswith(fence) and not mark[2].strip()
