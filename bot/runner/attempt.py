@@ -103,9 +103,8 @@ class Attempt:
                 add_to_log(self._files.log, f"=== attempt {self.job.attempt}")
                 result = await self._outcome()
                 result = result._replace(detail=self._parts.secrets(self.job).mask(result.detail))
-                with suppress(
-                    OSError
-                ):  # it must not hide a pull request, and the next stage reports it
+                # A failure to save must not hide a pull request, and the next stage reports it.
+                with suppress(OSError):
                     self._remember(result)
                 return result
         except OSError as error:
@@ -188,7 +187,7 @@ class Attempt:
         if workspace.set_aside:
             detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside}"
             self.claim.report(Event(event="notice", detail=detail))
-        # What earlier attempts did is not on a new branch, unless that is the next round of a plan's.
+        # A new branch lacks the work of earlier attempts, unless it is the next round of a plan's branch.
         if workspace.branch != branch and not self.job.joint:
             self._update(failure="", output="", broke_off=False, text_digest="", misses_edit=False)
         return conflicts
@@ -210,7 +209,8 @@ class Attempt:
 
     async def _work(self, workspace: Workspace, context: Entry, conflicts: Sequence[str]) -> Result:
         """Run the agent, then check, test and push its changes."""
-        await self.claim.check()  # Its beat brings the fingerprints before the agent's first call.
+        # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
+        await self.claim.check()
         before = workspace.commit
         ended = await self._run_agent(workspace, context, conflicts)
         if self.claim.stopped.done():
@@ -275,7 +275,7 @@ class Attempt:
             job = replace(job, minutes=job.minutes - progress.alive / 60)
         if job.dollars is not None:
             job = replace(job, dollars=job.dollars - (progress.dollars or 0))
-        # Some agents exit as if all were well in an outage, which must not pass for having read an edit.
+        # Some agents exit normally in an outage. That must not count as having handled an edit of the issue.
         accepts_edit = ended.kind == "exited" and self._files.read().misses_edit
         fault = await self._blame.judge_agent(
             job, ended, did_work=did_work, is_decisive=self._is_last or accepts_edit
@@ -298,7 +298,7 @@ class Attempt:
         That is so after an agent that changed something and broke off, unless no attempt is left.
         """
         saved = self._files.read()
-        # Most agents finish, after none that broke off. Then it does not matter what they changed.
+        # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
         has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(
             saved.before
         )

@@ -65,9 +65,9 @@ class IssueFiles:
         name = re.sub("[/#]", "+", item.lower())
         self.scratch = root / "issues" / name
         self.log = root / "logs" / f"{name}.log"
-        self._saved, self._new, self._lock = (
-            root / "issues" / f"{name}.{suffix}" for suffix in ("json", "new", "lock")
-        )
+        self._saved = root / "issues" / f"{name}.json"
+        self._new = root / "issues" / f"{name}.new"
+        self._lock = root / "issues" / f"{name}.lock"
 
     def lock(self) -> FileLock | None:
         """``None`` while another slot or runner uses the issue's workspace."""

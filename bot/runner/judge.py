@@ -107,9 +107,8 @@ class Judge:
         workspace.refuse_findings(changes)
         is_idle = bool(job.turn) and not (changes.edited or passed_before)
         has_work = bool(changes.files)
-        if (
-            job.joint and not job.turn
-        ):  # The files on the plan's branch may all be those of other issues.
+        if job.joint and not job.turn:
+            # The files on the plan's branch may all be those of other issues.
             has_work = changes.edited or job.number in workspace.joined
         if not has_work or (is_idle and not (may_merge and workspace.merges_base)):
             await self._claim.check()  # it may have asked a question

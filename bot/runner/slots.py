@@ -199,7 +199,7 @@ class Runner:
 
     async def _sign_off(self, slot: int) -> None:
         last = replace(self._asked, slot=slot, limits=replace(self._asked.limits, slots=0))
-        with suppress(Outage):  # it was reported, and a claim expires
+        with suppress(Outage):  # The outage was reported already, and a claim expires by itself.
             if job := (await self._parts.bot.call(NEXT, last)).job:
                 await self._attempt(slot, job)
 

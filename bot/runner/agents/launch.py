@@ -114,7 +114,8 @@ class Job:
                 names = []
             has_option = words and words[-1].startswith("-") and not word.startswith("-")
             option = [words.pop()] if has_option else []
-            words += (one for name in names for one in (*option, self._fill(word, name)))
+            for repeated_value in names:
+                words += (*option, self._fill(word, repeated_value))
         return tuple(words)
 
     def resolved(self, command: Command) -> Command:
@@ -177,7 +178,7 @@ class Job:
         installed = [path for path in ecos if not home.is_relative_to(path)]
         yield from ("bwrap", "--unshare-all", "--share-net", "--die-with-parent")
         yield from ("--cap-drop", "ALL", "--proc", "/proc", "--dev", "/dev")
-        yield from ("--tmpfs", "/tmp", "--setenv", "TMPDIR", "/tmp", "--dir", "~/")  # noqa: S108 its own
+        yield from ("--tmpfs", "/tmp", "--setenv", "TMPDIR", "/tmp", "--dir", "~/")  # noqa: S108 the sandbox's own /tmp
         for option, paths in (
             ("--ro-bind-try", dict.fromkeys((*_SYSTEM, *installed, *shared.read, "{clone}"))),
             ("--bind-try", shared.write),

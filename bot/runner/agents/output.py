@@ -40,7 +40,11 @@ _SHOWN = {
 
 
 def cause_in(error: str) -> Kind | None:
-    return "quota" if _QUOTA.search(error) else "sign-in" if _SIGN_IN.search(error) else None
+    if _QUOTA.search(error):
+        return "quota"
+    if _SIGN_IN.search(error):
+        return "sign-in"
+    return None
 
 
 def event_in(line: str | bytes) -> dict[str, Any] | None:
@@ -59,9 +63,12 @@ def at(value: Any, *keys: str) -> Any:
 def _texts(value: Any, key: str = "", depth: int = 8) -> Iterator[str]:
     if isinstance(value, str) and key in _SHOWN:
         yield value
-    elif isinstance(value, dict | list) and depth:
-        for name, one in value.items() if isinstance(value, dict) else ((key, v) for v in value):
-            yield from _texts(one, name, depth - 1)
+    elif isinstance(value, dict) and depth:
+        for child_key, child in value.items():
+            yield from _texts(child, child_key, depth - 1)
+    elif isinstance(value, list) and depth:
+        for child in value:
+            yield from _texts(child, key, depth - 1)
 
 
 def _find_marked_summary(message: str) -> str:
@@ -244,7 +251,8 @@ class _Mini(Reader):
             status = path.stat()
             seen = status.st_mtime_ns, status.st_size
             if path.is_file() and status.st_size <= LONGEST_EVENT and seen != self._seen:
-                self._seen, report = seen, event_in(path.read_bytes())
+                report = event_in(path.read_bytes())
+                self._seen = seen
         self._spent(at(report, "info", "model_stats", "instance_cost"))
         self.has_events |= report is not None
         if ended := str(at(report, "info", "exit_status") or ""):

@@ -351,8 +351,11 @@ def _variable(name: str, entry: Entry, value: str = "") -> str:
 
 
 def _environment(entry: Entry) -> dict[str, str]:
-    values = ((name, one, _argument(one)) for name, one in entry.named("{CI: 'true'}"))
-    return {_variable(name, one, value): value for name, one, value in values}
+    variables = {}
+    for name, value_entry in entry.named("{CI: 'true'}"):
+        value = _argument(value_entry)
+        variables[_variable(name, value_entry, value)] = value
+    return variables
 
 
 def _bubblewrap(entry: Entry) -> Shared | None:

@@ -337,8 +337,10 @@ class _Run:
         self._printed |= bool(lines)
         self._show([self._reader.line(line) for line in lines])
         if self.session:
-            for line in (*lines, None) if last else lines:
+            for line in lines:
                 self.session.feed(line)
+            if last:
+                self.session.feed(None)
 
     def _error(self, lines: list[str], last: bool) -> None:
         self._errors += (line[:2_000] for line in lines if line.strip())

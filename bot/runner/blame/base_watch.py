@@ -85,7 +85,8 @@ class BaseWatch:
         if is_same_profile and time.monotonic() < watched.fetched + FETCH_SECONDS:
             return False
         if not is_same_profile:
-            watched.profile, watched.base = profile, replace(watched.base, commit="")
+            watched.profile = profile
+            watched.base = replace(watched.base, commit="")
         watched.fetched = time.monotonic()
         is_due = repository.is_due and repository.faults != watched.faults
         # The default branch may have another name by now.

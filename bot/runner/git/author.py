@@ -58,11 +58,11 @@ class Author:
         arguments = (*(word for parent in parents for word in ("-p", parent)), tree)
         message = f"{message.strip()}\n"
         if settings.get("commit.gpgsign", "").lower() in _FALSE:
-            return (await git("commit-tree", *arguments, given=message)).strip()
+            return (await git("commit-tree", *arguments, stdin=message)).strip()
         try:
             async with asyncio.timeout(SIGNING_SECONDS):
                 quiet = self._forbid_prompts(git, settings)
-                return (await quiet("commit-tree", "-S", *arguments, given=message)).strip()
+                return (await quiet("commit-tree", "-S", *arguments, stdin=message)).strip()
         except (GitFailed, TimeoutError) as error:
             reason = str(error) or f"no answer within {SIGNING_SECONDS} s"
             raise SigningFailed(

@@ -39,7 +39,7 @@ async def check_out_base(
     url = base.remote.clone_url
     room = Room(clone, "base")
     async with workspaces.git.locked(clone.folder / "base.lock") as git:
-        await asyncio.to_thread(remove_tree, clone.folder / "base")  # of an earlier version
+        await asyncio.to_thread(remove_tree, clone.folder / "base")  # left by an older ecos
         await room.furnish(git, copies)
         settings = await Author(workspaces.git, clone.path, url).read_workspace_settings()
         tree = Tree(room.tree, base.branch, git, Rules())

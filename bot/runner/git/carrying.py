@@ -102,7 +102,7 @@ async def show_conflicts(tree: Tree, record: Record) -> None:
         for path, conflict in record.conflicts.items()
         for entry in (f"0 {conflict.content}", *conflict.stages)
     )
-    await tree.git("update-index", "-z", "--index-info", given="".join(entries))
+    await tree.git("update-index", "-z", "--index-info", stdin="".join(entries))
     record.shows_conflicts = True
 
 
@@ -132,7 +132,7 @@ async def clear_unmerged(tree: Tree, unmerged: Unmerged) -> None:
         entry = next((entry for entry in stages if entry.endswith("2")), stages[-1])
         entries.append(f"{entry[:-1]}0\t{path}\0")
     if entries:
-        await tree.git("update-index", "-z", "--index-info", given="".join(entries))
+        await tree.git("update-index", "-z", "--index-info", stdin="".join(entries))
 
 
 async def _is_binary(tree: Tree, content: str) -> bool:

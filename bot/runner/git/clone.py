@@ -96,7 +96,7 @@ class Clone:
         secret = base64.b64encode(f"x-access-token:{self._token()}".encode()).decode()
         url = remote.clone_url
         header = {f"http.{url}.extraHeader": f"Authorization: Basic {secret}"}
-        # The longest rule wins. The user's may lead to SSH, which would wait for a passphrase.
+        # The longest `insteadOf` rule wins. The user's own may lead to SSH, which would wait for a passphrase.
         same = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
         return self._here(git).with_settings(_NETWORK | header | same)
 
@@ -224,7 +224,8 @@ class Clone:
         except GitFailed as failure:
             if not _CANNOT_NEGOTIATE.search(failure.errors):
                 raise
-            return tip != record.pushed  # A wrong yes drops work, but a wrong no undoes a person.
+            # This is a guess. A wrong yes drops work, but a wrong no undoes a person's change.
+            return tip != record.pushed
         return record.sent in common.split()
 
     async def read_template(self, commit: str) -> str:

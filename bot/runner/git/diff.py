@@ -43,7 +43,7 @@ async def read_diff(git: Git, old: str, new: str) -> dict[str, FileChange]:
 async def read_sizes(git: Git, ids: Iterable[str]) -> dict[str, int]:
     """Read the size in bytes of each of ``ids`` that is the content of a file."""
     asked = "".join(f"{object_id}\n" for object_id in ids)
-    lines = (await git("cat-file", "--batch-check", given=asked)).splitlines() if asked else []
+    lines = (await git("cat-file", "--batch-check", stdin=asked)).splitlines() if asked else []
     rows = (line.split(" ") for line in lines)
     return {row[0]: int(row[2]) for row in rows if row[1] == "blob"}
 
@@ -51,7 +51,7 @@ async def read_sizes(git: Git, ids: Iterable[str]) -> dict[str, int]:
 async def read_contents(git: Git, ids: Iterable[str]) -> dict[str, bytes]:
     """Read the files with these ``ids``, which must exist."""
     asked = "".join(f"{object_id}\n" for object_id in ids)
-    output = (await git("cat-file", "--batch", given=asked)).encode(errors="surrogateescape")
+    output = (await git("cat-file", "--batch", stdin=asked)).encode(errors="surrogateescape")
     contents = {}
     position = 0
     while position < len(output):

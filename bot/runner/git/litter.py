@@ -64,5 +64,7 @@ def _list_files(root: Path, entry: str) -> Iterator[str]:
     if _GENERATED.search(entry) or _BUILT.search(entry):
         return
     yield entry
-    for folder, _, names in os.walk(root / entry) if entry.endswith("/") else ():
+    if not entry.endswith("/"):
+        return
+    for folder, _, names in os.walk(root / entry):
         yield from (Path(folder, name).relative_to(root).as_posix() for name in names)

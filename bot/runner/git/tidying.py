@@ -24,18 +24,20 @@ async def tidy_commit(tree: Tree, record: Record, commit: str) -> str:
     undone = await _find_idle_edits(tree, edited, start, commit)
     # Git converts line ends only if the index has none with CR, which the agent's own git may have put there.
     settled = {*litter, *ignored, *undone, *tree.left_out}
-    read_again = [
-        change.path
-        for change in (changes if tree.agent_committed and tree.converts_line_ends else ())
-        if change.new_mode == "100644" and change.path not in settled
-    ]
+    read_again: list[str] = []
+    if tree.agent_committed and tree.converts_line_ends:
+        read_again = [
+            change.path
+            for change in changes
+            if change.new_mode == "100644" and change.path not in settled
+        ]
     reset = [diff[path] for path in (*litter, *nested, *ignored, *undone, *read_again)]
     if not reset:
         return commit
     entries = "".join(f"{change.old_mode} {change.old_id}\t{change.path}\0" for change in reset)
-    await tree.git("update-index", "-z", "--index-info", given=entries)
+    await tree.git("update-index", "-z", "--index-info", stdin=entries)
     if undone:
-        await tree.git("checkout-index", "-f", "-u", "-z", "--stdin", given="\0".join(undone))
+        await tree.git("checkout-index", "-f", "-u", "-z", "--stdin", stdin="\0".join(undone))
     tree.ignore(litter.values(), is_litter=True)
     tree.left_out |= dict.fromkeys(nested, Problem.NESTED)
     return await tree.commit_index("Leave out what is no work", commit, read_again)

@@ -211,7 +211,7 @@ class Tree:
     async def _stage(self, files: Iterable[str]) -> None:
         if given := "".join(f"{path}\0" for path in files):
             await self.git(
-                "update-index", "--add", "--remove", "--replace", "-z", "--stdin", given=given
+                "update-index", "--add", "--remove", "--replace", "-z", "--stdin", stdin=given
             )
 
     async def _commit(self, message: str, parent: str, parent_tree: str) -> str:
@@ -239,7 +239,7 @@ class Tree:
     async def _first_of(self, *revisions: str) -> tuple[str, str]:
         """The commit and the tree of the first that exists."""
         asked = "".join(f"{one}^{{commit}}\n{one}^{{tree}}\n" for one in revisions if one)
-        lines = (await self.git("cat-file", "--batch-check=%(objectname)", given=asked)).split("\n")
+        lines = (await self.git("cat-file", "--batch-check=%(objectname)", stdin=asked)).split("\n")
         for commit, tree in zip(lines[::2], lines[1::2], strict=False):
             if commit.isalnum() and tree.isalnum():
                 return commit, tree

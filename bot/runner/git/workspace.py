@@ -358,7 +358,8 @@ class Workspace:
     async def find_ignored_sources(self) -> tuple[str, ...]:
         """Find the source files that an agent wrote and that git ignores. The tests see them, and GitHub will not."""
         async with self._step("look at the work on") as git:
-            ignored = await (await self._open_tree(git)).list_untracked("--ignored")
+            tree = await self._open_tree(git)
+            ignored = await tree.list_untracked("--ignored")
             return find_source_files(self.path, {*ignored}.difference(self._record.installed))
 
     async def read_template(self) -> str:
@@ -490,7 +491,7 @@ class Workspace:
                 await self._clone.take_the_rest(git, self.path, self._record)
             if tree.left_out:  # No commit has these files.
                 self.set_aside = str(self._stem.with_suffix(f".kept-{secrets.token_hex(4)}"))
-            # Half a tree would look like work.
+            # Rename it first, since a half-deleted tree would look like the agent's work.
             replace_file(self.path, Path(self.set_aside) if tree.left_out else trash)
             await asyncio.to_thread(remove_tree, trash)
         await asyncio.to_thread(self._room.remove)
