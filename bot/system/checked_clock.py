@@ -46,7 +46,10 @@ class CheckedClock:
         self._logged = logged
         self._offset = min(machine(), logged() or machine()) - steady()
         self._new = logged() is None
-        self._heard = self._doubted = self._refuted = self._warned = False
+        self._heard = False
+        self._doubted = False
+        self._refuted = False
+        self._warned = False
         self.ask: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
         self.corrected: Callable[[], None] = lambda: None
         self.ticked: Callable[[], None] = lambda: None

@@ -62,8 +62,10 @@ class ChildProcess(asyncio.SubprocessProtocol):
 
     async def start(self) -> Self:
         """Raises OSError. If the call is cancelled, no process is left."""
-        self.stdout, self.stderr = (asyncio.StreamReader(self.line_limit) for _ in range(2))
-        self._readers, self._exited = {1: self.stdout, 2: self.stderr}, asyncio.Event()
+        self.stdout = asyncio.StreamReader(self.line_limit)
+        self.stderr = asyncio.StreamReader(self.line_limit)
+        self._readers = {1: self.stdout, 2: self.stderr}
+        self._exited = asyncio.Event()
         spawn = asyncio.get_running_loop().subprocess_exec(
             lambda: self,
             *map(str, self.command),
@@ -120,7 +122,8 @@ class ChildProcess(asyncio.SubprocessProtocol):
                 await self.wait()
 
     def connection_made(self, transport: Any) -> None:
-        self._transport, self.pid = transport, int(transport.get_pid())
+        self._transport = transport
+        self.pid = int(transport.get_pid())
         self.stdin: asyncio.WriteTransport = transport.get_pipe_transport(0)
         for descriptor, reader in self._readers.items():
             reader.set_transport(transport.get_pipe_transport(descriptor))

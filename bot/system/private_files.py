@@ -52,10 +52,11 @@ def write_private(path: Path, text: str) -> None:
 
 def make_journal_private(database: Path) -> None:
     """Call it once SQLite has opened ``database``. Windows gives the files beside it the access list of the folder."""
-    for suffix in ("-wal", "-shm") if sys.platform == "win32" else ():
-        with suppress(OSError):  # `ecos doctor` reports it
-            if (path := database.with_name(database.name + suffix)).exists():
-                make_private(path)
+    if sys.platform == "win32":
+        for suffix in ("-wal", "-shm"):
+            with suppress(OSError):  # `ecos doctor` reports it
+                if (path := database.with_name(database.name + suffix)).exists():
+                    make_private(path)
 
 
 def make_private_folder(folder: Path) -> None:

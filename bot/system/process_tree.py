@@ -19,7 +19,7 @@ if sys.platform == "win32":
     _GRACE = 3
 
     async def end_marked(mark: str) -> None:
-        """A job has ended with the process that made it."""
+        """Do nothing: on Windows, a job object has ended with the process that created it."""
 
 else:
     from bot.system import keeper
