@@ -34,7 +34,9 @@ def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
     sightings = work.runner_faults.values()
     named_by_runners = {seen.item.repo for seen in sightings if seen.attempt.ending in BASE_FAULTS}
     for pull in sorted(pulls):
-        for run in failed_runs(pull, state) if is_agents(pull, state) else ():
+        if not is_agents(pull, state):
+            continue
+        for run in failed_runs(pull, state):
             rule = _find_rule(pull, run, state)
             if rule and not (rule is Concern.BASE_FAILS and pull.repo in named_by_runners):
                 base = pull.repo, BRANCHES.of(state)[pull].base

@@ -176,16 +176,16 @@ def sentence(
     evidence = signal.evidence
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
-        values["master"], evidence = audience.name(evidence[0]), evidence[1:]
+        values["master"] = audience.name(evidence[0])
+        evidence = evidence[1:]
     if signal.rule is Concern.UNAPPROVED:
         label = audience.state.policy.agent_rules.label
         values["label"] = label if lacks_label(signal.item, audience.state) else ""
     if signal.rule is Concern.RUNNER:
         shown_by = evidence[0] if evidence else signal.item
         run = AGENT_RUNS.of(audience.state).get(shown_by)
-        last = (
-            next((one for one in run.attempts if one.ended == signal.since), None) if run else None
-        )
+        attempts = run.attempts if run else ()
+        last = next((past for past in attempts if past.ended == signal.since), None)
         values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
         values["name"] = str(audience.short(shown_by))
     if signal.rule in ci_outages.RULES:

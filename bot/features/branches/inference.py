@@ -59,7 +59,9 @@ def _infer_from_branch(clues: PullClues, state: State) -> Iterator[Inference]:
     branches = BRANCHES.of(state).get(pull)  # This decision may have fetched them.
     issue = IssueId(pull.repo, clues.branch_number or (branches.number if branches else 0))
     mention = state.links.get(Link(pull, Relation.RELATES, issue))
-    for proof in mention.proofs if mention else ():
+    if not mention:
+        return
+    for proof in mention.proofs:
         if proof.origin == Origin(pull):
             yield Inference(Link(pull, Relation.IMPLEMENTS, issue), proof.words, Clue.BRANCH)
 

@@ -61,9 +61,11 @@ def _kept(item: IssueId, branches: Branches, state: State) -> Branches | None:
     is_open = state_of(state, item) is ItemState.OPEN
     if branches.merged_at:
         return branches if branches.base or is_open else None
-    # a late webhook may show a merged pull request as open
-    merged = state_of(state, item) is ItemState.MERGED
-    return branches if is_open else BRANCHES.of(state).get(item) if merged else None
+    if is_open:
+        return branches
+    # A late webhook may show a merged pull request as open, so the stored branches stay.
+    is_merged = state_of(state, item) is ItemState.MERGED
+    return BRANCHES.of(state).get(item) if is_merged else None
 
 
 def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branches]]:
@@ -109,9 +111,11 @@ def _merge(written: ItemWritten, state: State) -> Branches | None:
 
 def _carried(pull: IssueId, merge: Branches, state: State) -> Iterator[tuple[IssueId, Branches]]:
     """The pull requests whose changes were on the branch of ``pull`` when that was merged, and where they are now."""
-    for one, known in BRANCHES.of(state).items() if merge.head else ():
-        if one.repo == pull.repo and one != pull and (carried := known.carried_by(merge)):
-            yield one, carried
+    if not merge.head:
+        return  # The merged branch is in a fork.
+    for other, branches in BRANCHES.of(state).items():
+        if other.repo == pull.repo and other != pull and (carried := branches.carried_by(merge)):
+            yield other, carried
 
 
 def carried_by(inbound: Inbound, state: State) -> list[IssueId]:
@@ -161,7 +165,7 @@ async def _as_it_is(written: ItemWritten, asked: Asked, send: Send) -> list[Deta
     call = pull_call(asked.own, IssueRef(home.name, item.number))
     pull = if_present(await send(call), Pull, "a pull request")
     if pull is None or pull.merged_at:
-        return []  # the webhook of the merge has the rest
+        return []  # If it was merged, the webhook of the merge reports its branches.
     head = [HeadSeen(pull.head.sha)] if pull.head and pull.head.sha else []
     return [*head, *([BranchesSeen(item, one)] if (one := pull.branches()) else ())]
 

@@ -61,7 +61,7 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
         if blame is Blame.DEPENDENCY_MERGED:
             planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.basis + AFTER_MERGE)
         elif blame in (Blame.NOT_STARTED, Blame.BASE_PASSED):
-            # With these waits, the 50 attempts that GitHub allows last for the 30 days in which it allows them.
+            # This backoff spreads the 50 attempts that GitHub allows over the 30 days in which it allows them.
             wait = run.attempt**2 * MINUTE
             planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + wait)
     return planned

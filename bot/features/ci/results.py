@@ -177,9 +177,10 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
             read += home(pull.repo), *twins, *based_on(pull, state)
         case _:
             pass
-    for pull in filter(None, (lane_of(inbound), *read)) if MEMBERS.of(state) else ():
-        if needed := list_needed_pulls(pull, state):
-            read += *needed, *closed_by(pull, state)
+    if MEMBERS.of(state):  # Only pull requests of joint runs build on others.
+        for pull in filter(None, (lane_of(inbound), *read)):
+            if needed := list_needed_pulls(pull, state):
+                read += *needed, *closed_by(pull, state)
     return map(keys.item_key, read)
 
 

@@ -68,8 +68,9 @@ class ResultWatcher(FeatureWorker):
         """Ask for the re-runs that are due. Return the time of the next one."""
         context = self._context
         planned: dict[RerunDue, Instant] = {}
-        for pull in () if context.upgrading else sorted(REPAIRS.of(context.state)):
-            planned |= plan_reruns(pull, context.state)
+        if not context.upgrading:
+            for pull in sorted(REPAIRS.of(context.state)):
+                planned |= plan_reruns(pull, context.state)
         self._asked.intersection_update(planned)
         for due, at in planned.items():
             if at <= context.now and due not in self._asked:

@@ -61,7 +61,7 @@ class FileWatcher(FeatureWorker):
                 continue
             failures = 0
             times = (again for _, again in self._looks.values())
-            # what is due and was not read is out of reach; the signal is set when it returns
+            # A file that is due but was not read is out of reach. The signal is set when it returns.
             await self._due.wait(
                 min((at for at in times if context.now < at < FOREVER), default=None)
             )
@@ -89,7 +89,7 @@ class FileWatcher(FeatureWorker):
                 del self._looks[place]  # it is due when the repository returns
         for place, home in sorted(self._places(), key=lambda due: self._failed.get(due[0], 0)):
             known = self._context.state.files.get(place)
-            # noted before the call: a push while GitHub answers takes it away again
+            # Schedule the next read before the call, so that a push during the call makes the file due again.
             self._looks[place] = home, self._again_at(place)
             try:
                 file = await self._read(place, home, known)

@@ -131,9 +131,10 @@ def _dependants(changed: Changes) -> Iterator[IssueId]:
             yield link.source
     for moved in changed.moved:
         sources = {moved.item} if moved.waits else set()
-        for link in changed.waits_at(moved.item) if moved.face else ():
-            if changed.readers.know(ends(link), link.source.repo):
-                sources.add(link.source)
+        if moved.face:
+            for link in changed.waits_at(moved.item):
+                if changed.readers.know(ends(link), link.source.repo):
+                    sources.add(link.source)
         for source in sources:
             if changed.shows(moved, source) and source.repo in changed.after.repositories:
                 yield source

@@ -237,7 +237,9 @@ def _named(
     """The links between the items that ``command`` names."""
     first = item_named(command.source, here, where, state)
     ends = {first, item_named(command.target, here, where, state)}
-    for link in state.links_of.get(first, ()) if first else ():
+    if not first:
+        return
+    for link in state.links_of.get(first, ()):
         if {link.source, link.target} == ends:
             yield link
 

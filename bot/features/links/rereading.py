@@ -49,9 +49,8 @@ class NamedEarly(FeatureWorker):
         if (known := state.items.get(item)) is None:
             return
         for origin in self._named.pop(item, ()):
-            if (
-                statement := state.statements.get(origin)
-            ) is not None and item in statement.missing:
+            statement = state.statements.get(origin)
+            if statement is not None and item in statement.missing:
                 yield origin
         if item in self._reopened and known.state is ItemState.OPEN:
             self._reopened.remove(item)

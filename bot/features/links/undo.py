@@ -71,10 +71,12 @@ def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
 def _removed(item: IssueId, known: State) -> Iterator[Act]:
     """The links that the last ``/ecos unlink`` in the thread removed, and that nobody stated again."""
     last = UNLINKED.of(known).get(item)
-    for link in last.links if last else ():
+    if last is None:
+        return
+    for link in last.links:
         record = known.links.get(link)
         named = all(end.repo in known.repositories for end in (link.source, link.target))
-        if last is not None and named and (record is None or not record.stands):
+        if named and (record is None or not record.stands):
             yield Act(item, "unlink", last.at, link)
 
 

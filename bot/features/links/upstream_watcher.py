@@ -28,7 +28,9 @@ class Watcher(FeatureWorker):
     def decided(self, decided: Decided) -> None:
         """Check at once: a side branch may have been merged before the webhook of a merge into it arrived."""
         context = self._context
-        for fact in decided.facts if not decided.cause.startswith(f"{PREFIX}:") else ():
+        if decided.cause.startswith(f"{PREFIX}:"):
+            return  # Our own poll caused this decision.
+        for fact in decided.facts:
             if type(fact) is BranchesObserved and is_on_side_branch(fact.item, context.state):
                 context.scheduler.start(self._look(fact.item))
 
@@ -45,7 +47,7 @@ class Watcher(FeatureWorker):
         try:
             changed = await _has_changed(item, context)
         except Outage:
-            return  # the next look asks again
+            return  # The next poll asks again.
         if changed:
             cause = f"{PREFIX}:{item.repo}/{item.number}@{context.state.applied}"
             await context.propose(Received(LookDue(item)), cause)

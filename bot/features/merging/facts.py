@@ -92,7 +92,9 @@ def _store_request(branch: State, fact: MergeRequested, index: Index, now: Insta
 
 def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) -> None:
     request = MERGE_REQUESTS.of(branch).get(fact.item)
-    for pinned in request.waiting if request else ():
+    if request is None:
+        return
+    for pinned in request.waiting:
         if pinned.pull == fact.pull:
             store_pinned(branch, fact.item, replace(pinned, stage=fact.stage), index)
 

@@ -99,7 +99,7 @@ ROWS = (
 def _mute(command: Mute, speaker: Speaker, situation: Situation) -> Answer:
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="mute"))
-    # counted from GitHub's time of the command: the local clock may be wrong, and corrected long before the end
+    # Count from GitHub's time of the command, since the local clock may be wrong now and corrected later.
     until = FOREVER if command.duration is None else Instant(speaker.at + command.duration)
     muted = ThreadMuted(speaker.origin.item, speaker.provenance, until)
     return Answer(MuteConfirmed(until), (muted,), in_silence=True)

@@ -38,7 +38,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
     before = readers.before
     after = readers.after
-    # updates were held back where ecos was silent; that time is over now
+    # Updates were held back in muted threads, and are due when the mute ends.
     heard = silence.changed(before, after)
     moved = (
         before.repositories is not after.repositories
@@ -53,7 +53,8 @@ def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
     for item in sorted(one.id for one in turned):
         yield from _passed_over(item, before, after)
     every = moved or heard or lets
-    for link in sorted(changed.union(after.links if every else _met(before, after) | stirred)):
+    candidates = changed.union(after.links if every else _met(before, after) | stirred)
+    for link in sorted(candidates):
         if wanted.reverses(link, before, after):
             yield link
         elif wanted.due(link, after):

@@ -36,7 +36,8 @@ def _is_news(changed: RelationChanged, situation: Situation) -> bool:
     known = record.native if record is not None else NOT_NATIVE
     if known.heard_at != reported_at(changed):
         return known.heard_at < reported_at(changed)
-    # the other end's webhook said it already; or the opposite, within one second, and then GitHub was asked
+    # The times are equal. Either the webhook of the other end has reported this change already, or the opposite
+    # change happened within the same second. In that case ecos has asked GitHub which of the two holds.
     seen = situation.observed.details.get(RelationSeen)
     return contradicts(changed, situation.known) and seen in (None, RelationSeen(changed.present))
 

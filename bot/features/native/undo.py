@@ -16,7 +16,8 @@ _NAMES = {Relation.PART_OF: "sub-issue", Relation.DEPENDS_ON: "dependency"}
 def _made(item: IssueId, known: State) -> Iterator[Act]:
     for link in known.links_at(item):
         record = known.links[link]
-        # an issue gets its sub-issues and what blocks it; the other end has them only because its thread says so
+        # A relation belongs to the parent, or to the blocked issue. It belongs to the other end too only if the
+        # thread of that end states the link.
         home = link.target if link.relation is Relation.PART_OF else link.source
         here = item == home or stated_at(item, link, known) is not None
         if here and record.native.ours and record.explicit:

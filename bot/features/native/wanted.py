@@ -128,7 +128,7 @@ def nothing_to_do(task: Task, state: State) -> Performed | None:
         return None
     if closes_cycle(link, _steps(link, state)):
         return replace(done, details=Details(MirrorEnded(MirrorEnd.CIRCLE)))
-    # one that waited is tried, since a place became free
+    # A link that waited for a slot is tried without this check, since a slot has become free.
     if record.native.end is not MirrorEnd.FULL and _is_full(link, state):
         return replace(done, details=Details(MirrorEnded(MirrorEnd.FULL)))
     return None

@@ -45,7 +45,8 @@ class PartMatcher(FeatureWorker):
     def decided(self, decided: Decided) -> None:
         state = self._context.state
         plans = ENTRIES.of(state)
-        for item in touched(state, decided) if plans else ():
+        touched_items = touched(state, decided) if plans else ()
+        for item in touched_items:
             links = state.links_of.get(item, ())
             self._due.update(
                 link.target

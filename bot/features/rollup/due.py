@@ -57,7 +57,8 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
     yield from (one for one in masters if _body(one, changed.before) != _body(one, changed.after))
     for moved in changed.moved:
         near = {*_near(changed, moved.item, masters)}
-        for link in changed.waits_at(moved.item) if moved.face or moved.waits else ():
+        dependencies = changed.waits_at(moved.item) if moved.face or moved.waits else ()
+        for link in dependencies:
             if link.target == moved.item:
                 # roll-ups that show the source as blocked, or in a cycle
                 near |= {*_near(changed, link.source, masters)}
@@ -92,7 +93,9 @@ def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]
             continue
         if item.number:
             yield from _near(changed, item, masters)
-        for master in () if item.number else masters:
+            continue
+        # An item with the number 0 stands for the default branch of its repository.
+        for master in masters:
             if shown_at(item, changed.after, master) and changed.readers.know(
                 (item.repo,), master.repo
             ):

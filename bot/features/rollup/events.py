@@ -57,9 +57,11 @@ def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
         home = piece.items[0].repo if piece.items else plan.repo
         done[home] += piece.end is Status.DONE
         total[home] += piece.end is not Status.DROPPED
-    for repo in () if apart else hidden:
-        found = counted(repo)
-        done[repo], total[repo] = found.done - common.done, found.total - common.total
+    if not apart:
+        for repo in hidden:
+            found = counted(repo)
+            done[repo] = found.done - common.done
+            total[repo] = found.total - common.total
     return {"done": done, "total": total}
 
 

@@ -117,9 +117,8 @@ def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
             for entry, words in zip(entries, audience.tasks(item, entries), strict=True)
         )
         return _listed(say.loose_ends(), rows, len(entries), say)
-    if reasons := [
-        one for one in work.standing(item).reasons if STATUS_OF[one.why] is Status.BLOCKED
-    ]:
+    reasons = [one for one in work.standing(item).reasons if STATUS_OF[one.why] is Status.BLOCKED]
+    if reasons:
         return say.blocked(reasons=reasons_words(reasons, audience.name, audience.language))
     return ""
 

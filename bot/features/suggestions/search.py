@@ -106,6 +106,5 @@ class Search:
         title, body = (text and self._audience.words(text) for text in (plan.title, plan.body))
         lines = (title or "", *without_hidden(body or "").splitlines())
         found = (terms(line[:BODY]) for line in lines)
-        return (
-            (plan.id, one) for one in islice((one for one in found if len(one) > 1), PLAN_LINES)
-        )
+        usable_lines = (one for one in found if len(one) > 1)
+        return ((plan.id, one) for one in islice(usable_lines, PLAN_LINES))

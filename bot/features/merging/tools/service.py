@@ -169,9 +169,10 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
 def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
     say = TEXTS[language]
     state = audience.state
-    for run in failed_runs(pinned.pull, state) if pinned.stage is Stage.WAITING else ():
-        if blame_failure(run) is Blame.DEPENDENCY_MERGED and needs_person_to_rerun(run):
-            repository = state.repositories[pinned.pull.repo].snapshot.name
-            address = Markdown(f"{audience.pages}/{repository}/{run.page}")
-            return str(say.press_rerun(address=address))
+    if pinned.stage is Stage.WAITING:
+        for run in failed_runs(pinned.pull, state):
+            if blame_failure(run) is Blame.DEPENDENCY_MERGED and needs_person_to_rerun(run):
+                repository = state.repositories[pinned.pull.repo].snapshot.name
+                address = Markdown(f"{audience.pages}/{repository}/{run.page}")
+                return str(say.press_rerun(address=address))
     return str(say.stage(stage=pinned.stage.value, command=command))
