@@ -87,7 +87,9 @@ def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
 
 def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
     """The open pull requests into side branches: their checks name the pull request of that branch."""
-    for item, branches in BRANCHES.of(state).items() if repos else ():
+    if not repos:
+        return
+    for item, branches in BRANCHES.of(state).items():
         if item.repo in repos and branches.base and not branches.merged_at:
             yield item
 

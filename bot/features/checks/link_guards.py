@@ -112,8 +112,10 @@ def keys_for(
             yield from map(keys.item_key, merge_grounds(start, state))
     for link in links:
         pulls = held(link, where, state)
-        read = (one for pull in pulls for one in merge_grounds(pull, state))
-        for item in (link.source, link.target, *read) if pulls else ():
+        if not pulls:
+            continue
+        inputs = (item for pull in pulls for item in merge_grounds(pull, state))
+        for item in (link.source, link.target, *inputs):
             yield keys.item_key(item)
 
 

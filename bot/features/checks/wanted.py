@@ -147,14 +147,17 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     """Every pull request whose check may say something else now."""
     after = changes.after
     changed = {*_changed(inbound, changes)}
-    for item in sorted(changed | beside(changed, after)) if changed else ():
+    if not changed:
+        return
+    for item in sorted(changed | beside(changed, after)):
         known = after.items.get(item)
         home = after.repositories.get(item.repo)
         if home is None or home.installation is None:
             continue
         if known is not None and not known.is_open_pull and is_imported(inbound):
-            continue  # most of an import, and none gets a check
-        if known is None or known.kind is ItemKind.PULL_REQUEST:  # not every item is read here
+            continue  # Most imported items are no open pull requests, and get no check.
+        # A decision does not read every item, so an unknown one may be a pull request.
+        if known is None or known.kind is ItemKind.PULL_REQUEST:
             yield Refresh(item, CHECK)
             if item in QUEUED.of(after):
                 yield Refresh(item, QUEUE_CHECK)
@@ -173,7 +176,7 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
     heads = {*window.changed(before.heads, after.heads)}
     yield from heads
     for item in heads:
-        yield from _sharing(item, before)  # they have the commit for themselves now
+        yield from _sharing(item, before)  # They no longer share their commit with ``item``.
     for item in window.changed(before.items, after.items):
         was = before.items.get(item)
         now = after.items.get(item)
@@ -187,7 +190,9 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
             yield moved.item
         if moved.waits:
             yield from (moved.item, *closing(moved.item, after))
-        for link in changed.waits_at(moved.item) if moved.face else ():
+        if not moved.face:
+            continue  # Neither its title nor its state has changed.
+        for link in changed.waits_at(moved.item):
             for one in (link.source, *closing(link.source, after)):
                 seen = changed.readers.know(ends(link), one.repo) and changed.shows(moved, one)
                 if link.target == moved.item and seen:
@@ -202,21 +207,18 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
 def _says(state: State, origin: Origin) -> object:
     """The parts of a text that a check shows besides its links, if any."""
     statement = state.statements.get(origin)
-    notes = (
-        [one for one in statement.evidence if one.guess or one.keyword is not None]
-        if statement
-        else []
-    )
-    return (
-        (statement.text, statement.provenance, notes)
-        if statement and (statement.waits or notes)
-        else None
-    )
+    if not statement:
+        return None
+    notes = [piece for piece in statement.evidence if piece.guess or piece.keyword is not None]
+    if statement.waits or notes:
+        return statement.text, statement.provenance, notes
+    return None
 
 
 def _sharing(item: IssueId, before: State) -> Iterator[IssueId]:
     head = before.heads.get(item)
-    yield from on_commit(item.repo, head, before) if head else ()
+    if head:
+        yield from on_commit(item.repo, head, before)
 
 
 def shown(action: Refresh, audience: Audience) -> str:
