@@ -61,7 +61,7 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             yield from _given_up(inbound, state)
             claims = CLAIMS.of(state)
             items = [one for one in _concerned(inbound.item, state) if one in claims]
-            if inbound.imported:  # it was found late, and may be older than the last sign of life
+            if inbound.imported:  # The comment may be older than the last sign of life.
                 items = [one for one in items if claims[one].seen < inbound.comment.updated_at]
             if items and inbound.source.sender.id != situation.me:
                 yield from _alive(items, inbound.source.sender, state)
@@ -139,7 +139,7 @@ def _issue(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
     person = claim.holder.login if claim and not claim.holder.agent else None
     now = _marked(written, known, person, situation)
     if closed:
-        now = replace(now, ours=())  # who stays assigned has the issue if it is reopened
+        now = replace(now, ours=())  # Whoever stays assigned holds the issue if it is reopened.
     if now != known:
         yield MarksObserved(item, now)
     if (closed or now.theirs) and has_lapses(item, state):
@@ -166,7 +166,8 @@ def _marked(
         return known
     current = at >= known.at
     seen = situation.observed.details.get(MarksSeen)
-    # A removal that overtook the addition changes no marks. Its time must count, so that the addition is late.
+    # The webhook of a removal may arrive before that of the addition, and then changes no marks.
+    # Its time must be stored all the same, so that the addition is recognised as outdated.
     may_remove = written.change is ItemChange.OTHER and not written.imported
     if current and (marks != known.marks or login or may_remove):
         known = replace(known, marks=seen.marks if seen else marks, at=at)

@@ -150,8 +150,9 @@ def _ready(command: Ready, speaker: Speaker, situation: Situation) -> Answer:
     worker = str(holder_of(speaker, situation.known))
     if isinstance(plan, MistakeNoted):
         return Answer(plan)
-    wanted, unwanted = (tuple(map(label_digest, one)) for one in (command.labels, command.without))
-    return Answer(ReadyShown(plan, worker, wanted, unwanted))
+    required_labels = tuple(map(label_digest, command.labels))
+    excluded_labels = tuple(map(label_digest, command.without))
+    return Answer(ReadyShown(plan, worker, required_labels, excluded_labels))
 
 
 def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
@@ -169,7 +170,7 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     claim = CLAIMS.of(state).get(item)
     if verb is Verb.RELEASE and claim and claim.holder.agent and speaker.is_before(claim.began):
         return Answer(NotRun(Hindrance.OVERRULED, verb.value))
-    if claim and claim.holder.has_name_of(by):  # a comment names no instance
+    if claim and claim.holder.has_name_of(by):  # A comment does not name the agent's instance.
         by = replace(by, instance=claim.holder.instance)
     token = claim.token if claim and claim.holder.is_same(by) else None
     duration = command.duration if isinstance(command, Claim) else None
@@ -195,7 +196,7 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
 def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
     """For an agent's bot account. A decision sees only the claims of its item, so other capacities are not checked."""
     state = situation.known.branch()
-    state.app = situation.observed.app  # a slice has none
+    state.app = situation.observed.app  # A slice of the state does not include the App.
     barriers = Barriers(call.by, state)
     return Barrier.PAUSED if barriers.capacity == 0 else barriers.at(call.item)
 

@@ -11,17 +11,20 @@ from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.feature_tables.claims import CLAIMS, Stage
 from bot.work.events import work_step
 
-CHANGED, COMMENTED, REVIEWED, BLOCKER = TYPES = tuple(
-    f"claim.{name}" for name in ("changed", "commented", "reviewed", "blocker")
-)
+CHANGED = "claim.changed"
+COMMENTED = "claim.commented"
+REVIEWED = "claim.reviewed"
+BLOCKER = "claim.blocker"
+TYPES = (CHANGED, COMMENTED, REVIEWED, BLOCKER)
 OFFER = "offer.changed"
 
 
 def _changes(step: Transition) -> Iterator[Change]:
     if not (CLAIMS.of(step.before) or CLAIMS.of(step.after)):
         return
-    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
-        yield from _of_fact(fact, step)
+    if isinstance(step.payload, Decided):
+        for fact in step.payload.facts:
+            yield from _of_fact(fact, step)
     for path in work_step(step).blockings():
         claim = CLAIMS.of(step.after).get(path.item)
         unless = path.unless_all(same_blocker=True)
@@ -64,8 +67,11 @@ def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
 def _offers(step: Transition) -> Iterator[Change]:
     if OFFERS.of(step.before) is OFFERS.of(step.after) or not isinstance(step.payload, Decided):
         return
-    for fact in (one for one in step.payload.facts if isinstance(one, (OfferSet, ItemClaimed))):
-        was, now = (offered_to(fact.item, state) for state in (step.before, step.after))
+    for fact in step.payload.facts:
+        if not isinstance(fact, (OfferSet, ItemClaimed)):
+            continue
+        was = offered_to(fact.item, step.before)
+        now = offered_to(fact.item, step.after)
         if was and was != now:
             end = fact.end if isinstance(fact, OfferSet) else OfferEnd.TAKEN
             own = isinstance(fact, ItemClaimed) and str(fact.holder) == was

@@ -124,7 +124,7 @@ def _registered(holder: Holder, state: State) -> bool:
 def next_time(claim: Claim) -> Instant | None:
     """The holder is warned when a fifth of its time is left."""
     if claim.stage is Stage.DONE:
-        return Instant(claim.seen + DAY)  # GitHub has not closed it
+        return Instant(claim.seen + DAY)  # The claim ends even if GitHub never closes the issue.
     if claim.until is None or claim.stage is Stage.ENDING:
         return claim.until
     return Instant(claim.until - claim.lasting // 5)

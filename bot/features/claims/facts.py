@@ -193,9 +193,8 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
         and claim.holder.login in marked(fact.item, branch).marks.assignees
         and not claim.holder.agent
     ):
-        _own(
-            branch, fact.item, claim.holder, False, index
-        )  # who gets help, or finished, stays assigned
+        # A person who gets help from another assignee, or has finished, stays assigned.
+        _own(branch, fact.item, claim.holder, False, index)
     CLAIMS.drop(branch, fact.item, index)
     PATHS.discard(branch, fact.item)
     if claim and fact.end is End.EXPIRED:

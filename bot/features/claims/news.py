@@ -69,7 +69,9 @@ def _edited(step: Transition) -> Iterator[Change]:
 def _overlaps(step: Transition) -> Iterator[Change]:
     """For the other holder, if more of its paths overlap than before. Who reports hears it in the answer."""
     claims = CLAIMS.of(step.after)
-    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
+    if not isinstance(step.payload, Decided):
+        return
+    for fact in step.payload.facts:
         if not isinstance(fact, PathsSet):
             continue
         earlier = PATHS.of(step.before).get(fact.item)

@@ -84,16 +84,17 @@ def act(
 ) -> tuple[Fact, ...] | WorkRefused:
     """The facts that follow from ``call``. A ``maintainer`` may also release the claims of others."""
     done = _facts(call, state, now, maintainer) if call.item in state.items else Reason.NO_WORK
-    if not isinstance(done, Reason) and call.verb is Verb.DONE:
+    if isinstance(done, Reason):
+        return WorkRefused(call.item, done, taken(call.item, state))
+    if call.verb is Verb.DONE:
         done += repairs.finished(call, state)
-    if not isinstance(done, Reason) and call.waits:
+    if call.waits:
         done += repairs.postponed(call.item, state)
-    if not isinstance(done, Reason) and call.text and call.verb is not Verb.FILE:
-        full = len(NOTES.of(state).get(call.item, ())) >= MOST_NOTES
-        done = Reason.NOTES_FULL if full else (NoteAdded(call.item, call.by, call.text), *done)
-    return (
-        WorkRefused(call.item, done, taken(call.item, state)) if isinstance(done, Reason) else done
-    )
+    if call.text and call.verb is not Verb.FILE:
+        if len(NOTES.of(state).get(call.item, ())) >= MOST_NOTES:
+            return WorkRefused(call.item, Reason.NOTES_FULL, taken(call.item, state))
+        return (NoteAdded(call.item, call.by, call.text), *done)
+    return done
 
 
 def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkRefused | None:

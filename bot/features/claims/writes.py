@@ -83,10 +83,11 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
         if was and not now and _needs_comment(item, was, changes.after, situation.now):
             yield Reply(item, (FinishPosted(was.holder, was.how),))
     for item in sorted(MARKS.changed(changes.before, changes.after)):
-        if before.get(item) == after.get(item):  # an assignment that came after its claim had ended
+        if before.get(item) == after.get(item):  # An assignment may arrive after its claim ended.
             late = {*marked(item, changes.after).ours} - {*marked(item, changes.before).ours}
             yield from (Assign(item, login) for login in sorted(late))
-    if isinstance(inbound, ThreadLeft):  # also one whose removal waits in a muted thread
+    if isinstance(inbound, ThreadLeft):
+        # This includes an assignment whose removal is waiting because the thread is muted.
         yield from (Assign(inbound.item, one) for one in marked(inbound.item, changes.after).ours)
 
 

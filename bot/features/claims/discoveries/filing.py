@@ -132,7 +132,9 @@ def list_links(
 
 def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
     """Without a text if the readers of the other repository may no longer know the item."""
-    state, item, name = audience.state, action.item, f"#{action.item.number}"
+    state = audience.state
+    item = action.item
+    name = f"#{action.item.number}"
     if action.placement and (repo := action.placement.repo) != item.repo:
         home = state.repositories.get(repo)
         if home is None or home.installation is None or not may_know(state, item.repo, repo):

@@ -54,7 +54,8 @@ class _Watched(Transient[Any, Any]):
 
 class Progress:
     def __init__(self) -> None:
-        self.state = state = State().transient()
+        state = State().transient()
+        self.state = state
         self.status: dict[IssueId, Status] = {}
         self.link_changes = 0
         self._items = set[IssueId]()
@@ -70,7 +71,8 @@ class Progress:
         self, committed: Committed, payload: Payload | None
     ) -> Iterator[tuple[IssueId, Status, Status]]:
         """Each item that the entry changed, with its status before and after."""
-        self.state = state = evolve.fold(self.state, committed, payload)
+        state = evolve.fold(self.state, committed, payload)
+        self.state = state
         if state.applied in (state.version(keys.POLICY), state.version(keys.REPOSITORIES)):
             self._check_setting()
         self.link_changes += len(self._links)

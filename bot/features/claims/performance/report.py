@@ -175,14 +175,14 @@ def report(samples: Samples, figures: Sequence[Figure], issue: IssueId | None = 
     for one in every:
         workers[one[0]].append(one)
     return Report(
-        {name: _values(workers[name], figures) for name in sorted(workers)},
-        {plan: _values(some, figures) for plan, some in teams.items()},
-        {
+        workers={name: _values(workers[name], figures) for name in sorted(workers)},
+        teams={plan: _values(some, figures) for plan, some in teams.items()},
+        members={
             plan: sorted({by for by, what, _ in some if what == "worked"})
             for plan, some in teams.items()
         },
-        _values(every, figures),
-        sum(value for _, what, value in every if what == "worked"),
+        total=_values(every, figures),
+        worked=sum(value for _, what, value in every if what == "worked"),
     )
 
 

@@ -118,8 +118,10 @@ class Samples:
     def _decided(self, decided: Decided, inbound: Inbound) -> None:
         for fact in decided.facts:
             self._fact(fact)
-        for one in (*decided.facts, *decided.actions):
-            for message in one.messages if isinstance(one, OperatorAnswered | Reply) else ():
+        for effect in (*decided.facts, *decided.actions):
+            if not isinstance(effect, OperatorAnswered | Reply):
+                continue
+            for message in effect.messages:
                 if isinstance(message, WorkRefused):
                     worker = self._speaker(inbound)
                     if worker and message.lost_by(worker):

@@ -105,7 +105,9 @@ class Slots:
             if account is not before:
                 self._accounts[profile] = account
                 self._follow(profile, before.running, account.running)
-        for item in items if self._runners else ():
+        if not self._runners:
+            return
+        for item in items:
             for runner in self._runners.values():
                 if self._is_for(runner, item):
                     runner.ready[item] = None
@@ -122,7 +124,7 @@ class Slots:
         for item, attempt in self._ended:
             now = state.moved.get(item, item)
             stored = _attempt(now, attempt.profile, attempt.token, state)
-            cost = (stored or attempt).cost  # it may have come late
+            cost = (stored or attempt).cost  # The cost may have been reported after the end.
             values = {} if cost is None else {"cost": cost}
             if attempt.ending not in NOT_STARTED:
                 values |= {"attempts": 1, "issues": numbers.setdefault(now, len(numbers))}
@@ -153,7 +155,8 @@ class Slots:
         self._found += runner.unsure
         runner.unsure.clear()
         author = item.repo, state.items[item].author.id
-        if new := (author not in self._trusted and not approval_of(item, state)):
+        new = author not in self._trusted and not approval_of(item, state)
+        if new:
             self._trusted.add(author)
         aim = self._aims.pop(item)
         if new or aim != runner.aim or runner.scanned is None:

@@ -168,7 +168,9 @@ def _find_item(command: Repair, here: IssueId | None, state: State) -> IssueId |
 
 def _reads(command: Repair, here: IssueId | None, state: State) -> Iterator[str]:
     item = _find_item(command, here, state)
-    for pull in _pulls(item, state) if item else ():
+    if not item:
+        return
+    for pull in _pulls(item, state):
         yield from around(pull, state)
 
 

@@ -69,7 +69,8 @@ def _list_annotations(annotations: Sequence[Annotation]) -> str:
 
 
 def _describe_annotation(annotation: Annotation) -> str:
-    place = annotation.path if annotation.path != ".github" else None  # that is about no file
+    # GitHub Actions uses the path ".github" for annotations that are about no file.
+    place = annotation.path if annotation.path != ".github" else None
     if place and annotation.start_line:
         place += f":{annotation.start_line}"
     level = "warning" if annotation.annotation_level == "warning" else None
@@ -79,7 +80,8 @@ def _describe_annotation(annotation: Annotation) -> str:
 
 def add_place(row: ReviewRow, comment: LineComment) -> None:
     """Add to ``row`` which lines ``comment`` is about."""
-    row["path"], row["line"] = without_invisible(comment.path), comment.line
+    row["path"] = without_invisible(comment.path)
+    row["line"] = comment.line
     if comment.subject_type == "file":
         row["line"] = None
         return

@@ -72,7 +72,8 @@ def _stop(command: Stop, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(item)
     if not right_in(item.repo, speaker, situation).covers(Permission.TRIAGE):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "stop", "triage"))
-    if not is_workable(item := _issue(item, state), state):
+    item = _issue(item, state)
+    if not is_workable(item, state):
         return Answer(WorkRefused(item, Reason.NO_WORK))
     ended = (ClaimEnded(item, End.REMOVED),) if is_runners_claim(item, state) else ()
     return Answer(RunStopped(item), (*ended, RunHeld(item, Need.STOPPED)))

@@ -61,7 +61,8 @@ def find_wait(
 ) -> Wait | None:
     """Find why ``issue``, built on the issues ``basis``, must not begin in the run of ``plan``."""
     closed = find_closed_pull(plan, issue.repo, state)
-    if closed and find_first_member(closed, state) != issue:  # That one gets the question.
+    # The first issue of a closed pull request goes on, so that a person is asked about it there.
+    if closed and find_first_member(closed, state) != issue:
         return Wait.CLOSED_PULL
     graph = map_needed_repositories(plan, state)
     for need in _list_needs(issue, basis, state):
@@ -139,7 +140,7 @@ def begin_member(
     """Yield the facts of a new start of ``issue``: in the run of ``plan``, or else alone."""
     earlier = MEMBERS.of(state).get(issue)
     if earlier and earlier.pull and has_state(earlier.pull, ItemState.CLOSED, state):
-        # Its question has an answer, which is for all issues of that pull request.
+        # A person has answered the question about the closed pull request, and that holds for all of its issues.
         yield from map(MemberLeft, list_members(earlier.pull, state))
     elif earlier:
         yield MemberLeft(issue)

@@ -261,7 +261,8 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
     if ended.pull and not call.delivery and _is_for_tests(booking, call.profile, state):
         ended = replace(ended, only_tested=True)
     settled = _settle_claim(call, ended, booking, situation)
-    if item in MEMBERS.of(state):  # Both may write the repair of its pull request.
+    # Settling the claim and updating the joint run may both write the repair record of the pull request.
+    if item in MEMBERS.of(state):
         state = situation.after(settled.facts).known
     membership = tuple(joining.end_member(call, item, ended.pull, state, situation.now))
     return settled + Decision(membership)

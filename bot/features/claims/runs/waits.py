@@ -24,7 +24,7 @@ def compute_next_try(earlier_faults: int, now: Instant) -> Instant:
 
 def update_pause(pause: Pause | None, item: IssueId, ending: Ending, now: Instant) -> Pause | None:
     """Return the profile's pause after an attempt at ``item`` has ended."""
-    if pause == Pause():  # A person's pause stays theirs.
+    if pause == Pause():  # Only a person can change a pause that a person has set.
         return pause
     is_in_force = pause is not None and pause.is_in_force(now)
     if pause is not None and is_in_force and pause.only is None:
@@ -49,7 +49,8 @@ def update_backoffs(
         if backoff.runner == booking.runner and backoff.repo in (None, booking.item.repo)
     ]
     if any(backoff.is_in_force(now) for backoff in own):
-        return account.backoffs  # The attempt began before it, or a person asked for it.
+        # The attempt began before the backoff, or a person asked for it despite the backoff.
+        return account.backoffs
     others = tuple(backoff for backoff in account.backoffs if backoff not in own)
     if ending not in MACHINE_FAULTS:
         return others

@@ -81,7 +81,9 @@ def form_team(
         return Team(missing=tuple(scorer.skills), weights=weights)
     search = _Search(scorer, wanted)
     usual = PROOF if len(scorer.names) > ALWAYS_EXACT else math.inf
-    return _described(scorer, *search.proved(search.local(), usual if proof is None else proof))
+    budget = usual if proof is None else proof
+    best, open_bounds = search.proved(search.local(), budget)
+    return _described(scorer, best, open_bounds)
 
 
 class _Search:

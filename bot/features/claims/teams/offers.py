@@ -102,7 +102,8 @@ def obstacle(item: IssueId, state: State) -> OfferEnd | None:
 
 def ended(state: State, now: Instant) -> Iterator[OfferSet]:
     for item, offer in OFFERS.of(state).items():
-        if end := OfferEnd.EXPIRED if offer.until <= now else obstacle(item, state):
+        end = OfferEnd.EXPIRED if offer.until <= now else obstacle(item, state)
+        if end:
             yield OfferSet(item, None, end)
 
 

@@ -124,7 +124,9 @@ def _costs_from(own: frozenset[str], edges: dict[str, list[tuple[str, int]]]) ->
     queue = [(0, name) for name in sorted(own)]
     while queue:
         far, name = heappop(queue)
-        for other, steps in edges.get(name, ()) if far == found[name] else ():
+        if far != found[name]:
+            continue  # A shorter path was found after this entry was queued.
+        for other, steps in edges.get(name, ()):
             if far + steps < found.get(other, math.inf):
                 found[other] = far + steps
                 heappush(queue, (far + steps, other))

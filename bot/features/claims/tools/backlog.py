@@ -150,7 +150,9 @@ class Backlog:
                 board.touched.update(named)
                 if len(board.touched) > BEHIND:
                     del self._boards[sees]
-        for fact in payload.facts if isinstance(payload, Decided) else ():
+        if not isinstance(payload, Decided):
+            return
+        for fact in payload.facts:
             if isinstance(fact, ClaimEnded) and fact.given_back:
                 claim = CLAIMS.of(before).get(fact.item)
                 ended = fact.item not in CLAIMS.of(after)

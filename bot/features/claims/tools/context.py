@@ -71,8 +71,9 @@ class _Collector:
         listed = [*dict.fromkeys(items)]
         self.left_out[name] = len(listed[MOST:])
         entries = [await self.item(one) for one in listed[:MOST]]
-        for entry, item in zip(entries, listed if name == "blockers" else (), strict=False):
-            entry.update(await how_finished(self.caller, item))
+        if name == "blockers":
+            for entry, item in zip(entries, listed, strict=False):
+                entry.update(await how_finished(self.caller, item))
         return entries
 
     async def comments(self, item: IssueId) -> list[JsonObject]:
@@ -84,7 +85,8 @@ class _Collector:
             row = passage.row(untrusted=self.with_untrusted)
             entry = {**row, "at": timestamp(comment.at)}
             if row["text"] is None or row["text"].strip():
-                (readable if passage.readable else self.untrusted).append(entry)
+                destination = readable if passage.readable else self.untrusted
+                destination.append(entry)
         return readable
 
     async def list_plan_comments(self, plans: Iterable[IssueId]) -> list[JsonObject]:

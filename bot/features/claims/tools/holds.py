@@ -175,9 +175,10 @@ async def _with_rights(caller: Caller, logins: list[str], item: IssueId) -> tupl
     for login in logins:
         with suppress(UserMistake):  # nobody has this name
             user = await caller.access.user(login)
-            if not user.bot and (await caller.access.role(user, item.repo)).covers(
-                Permission.TRIAGE
-            ):
+            if user.bot:
+                continue
+            role = await caller.access.role(user, item.repo)
+            if role.covers(Permission.TRIAGE):
                 people.append(user.login)
     return tuple(people)
 

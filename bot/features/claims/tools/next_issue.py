@@ -95,7 +95,8 @@ class NextIssue:
         ):
             tried.add(best.item)
             with self._backlog.asking(best.item):
-                row = await described(caller, best)  # first, so that GitHub delays no token
+                # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
+                row = await described(caller, best)
                 result = await self._take(caller, best.item, lasting)
             if not isinstance(result, WorkRefused) and result["ok"]:
                 return cast("tools.NextOutcome", {**row, **result})

@@ -127,7 +127,7 @@ async def _read(caller: Caller, pull: IssueId) -> _Feedback:
     logged = [run for run in failing(state, pull) if run.commit == head]
     workflow_runs = {run.id for run in logged if run.kind is RunKind.WORKFLOW}
     failures = await fetch_failures(github, head, workflow_runs)
-    # The log has the names of those that GitHub does not list for ecos.
+    # The log has the names of the failed checks that GitHub does not list for ecos.
     listed = {RunKind.GATE, *(failure.kind for failure in failures)}
     failures += (
         Failure(run.kind, caller.words(run.name)) for run in logged if run.kind not in listed

@@ -140,7 +140,8 @@ async def unreadable(caller: Caller, item: IssueId) -> Outcome | None:
     if item not in state.items or (await caller.passages(item))[1].readable:
         return None
     author = state.items[item].author
-    if author.login and not author.bot:  # an outage makes no outsider
+    if author.login and not author.bot:
+        # This raises during an outage, so that the author is not mistaken for an outsider.
         await caller.access.role(author, item.repo)
     return _refusal(caller, item, Barrier.UNREADABLE)
 

@@ -119,7 +119,8 @@ class ClaimTools:
         if refused := await self._refuse_if_stale(caller, item):
             return refused
         with self.backlog.asking(item):
-            row = await caller.titled(item)  # first, so that GitHub delays no token
+            # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
+            row = await caller.titled(item)
             result = await self._take(caller, item, lasting, token)
         if isinstance(result, WorkRefused):
             return await self._refused(caller, result)
@@ -319,7 +320,8 @@ def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None
                 f"check the number, or add `Closes {caller.name(item)}` to its description"
             )
     links = (one for one in state.links_at(item) if one.relation is Relation.CLOSES)
-    for pull in (named,) if named else (one.source for one in links):
+    pulls = (named,) if named else (one.source for one in links)
+    for pull in pulls:
         is_open = (
             pull.repo in caller.sees and pull in state.items and state.items[pull].is_open_pull
         )

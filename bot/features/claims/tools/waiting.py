@@ -85,5 +85,6 @@ class WaitingCalls:
             start = clock()
             for turn in [*self._turns]:
                 turn.ring()
-                await asyncio.sleep(0)  # it looks now, and webhooks are answered in between
+                # Let that call check for work now, and let webhooks be answered in between.
+                await asyncio.sleep(0)
             await asyncio.sleep(max(PAUSE, clock() - start))

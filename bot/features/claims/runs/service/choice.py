@@ -239,7 +239,8 @@ def _closed(budget: Budget) -> int:
     for item, run in AGENT_RUNS.of(state).items():
         if run.pull and run.attempts[-1].profile == budget.profile:
             pull = state.items.get(run.pull)
-            if pull.is_open_pull if pull else item in CLAIMS.of(state):
+            is_open = pull.is_open_pull if pull else item in CLAIMS.of(state)
+            if is_open:
                 still_open.add(run.pull)
     return budget.account.opened - len(still_open)
 

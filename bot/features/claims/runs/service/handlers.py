@@ -166,9 +166,8 @@ class RunService:
             # The machine may have slept while GitHub was asked.
             staleness = staleness or self._stale.check_item(caller, booking.item)
             booking = booking_of(profile, token, caller.state)
-        slots = dict(budget_of(profile, caller.state, caller.ports.now()).account.chosen).get(
-            "slots"
-        )
+        account = budget_of(profile, caller.state, caller.ports.now()).account
+        slots = dict(account.chosen).get("slots")
         if booking is None:
             return types.BeatResult(
                 slots=slots, stop=Ending.STOPPED, message="the attempt has ended"
@@ -204,9 +203,9 @@ class RunService:
         pull = deciding_pull(booking.item, caller.state)
         if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
             return None
-        if caller.work().status(item) is not Status.IN_REVIEW:  # an outsider's that is idle
-            return None
-        with suppress(Outage):  # the next beat asks again
+        if caller.work().status(item) is not Status.IN_REVIEW:
+            return None  # An outsider's pull request that is idle does not count.
+        with suppress(Outage):  # The next heartbeat asks again.
             if pull.id.repo != item.repo or not is_runners(
                 await branch_of(caller, pull.id), item, caller.state
             ):

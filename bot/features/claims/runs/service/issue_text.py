@@ -46,7 +46,8 @@ def digest_known_text(caller: Caller, item: IssueId) -> str:
 async def is_vouched(caller: Caller, item: IssueId) -> bool:
     """Whether a person with rights wrote or approved the text as it is now. Raises Outage."""
     author = caller.state.items[item].author
-    if author.login and not author.bot:  # an outage makes no outsider
+    if author.login and not author.bot:
+        # This raises during an outage, so that the author is not mistaken for an outsider.
         await caller.access.role(author, item.repo)
     if item not in caller.state.items:
         return False

@@ -50,7 +50,9 @@ class Conflicts:
         """By pull request: what the last look was for, when the next is due, and how many had no answer."""
 
     def folded(self, payload: Payload | None) -> None:
-        for fact in payload.facts if isinstance(payload, Decided) else ():
+        if not isinstance(payload, Decided):
+            return
+        for fact in payload.facts:
             if isinstance(fact, ItemObserved) and fact.item.state is ItemState.MERGED:
                 self._merges[fact.item.id.repo] = self._merges.get(fact.item.id.repo, 0) + 1
 
@@ -85,7 +87,7 @@ class Conflicts:
         found = await shown(caller.access.github.send, pull, caller.state)
         if found is None or found.mergeable is None or found.head is None:
             return
-        with suppress(Outage):  # it is asked again
+        with suppress(Outage):  # A later poll asks again.
             if not found.mergeable:
                 await self._calls.decide(ConflictSeen(pull, found.head.sha))
             if self._looks.get(pull, (None,))[0] == version:

@@ -42,7 +42,7 @@ def list_issues_to_run(item: IssueId, work: Work) -> list[IssueId]:
 async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
     """Say what ``item`` lacks before an agent may take it. Raises Outage."""
     has_voucher = await is_vouched(caller, item)
-    # No wait follows, so that the text and its digest are of one version.
+    # No await follows, so the text and its digest belong to the same version of the issue.
     issue = caller.state.items.get(item)
     if issue is None:
         raise UserMistake(f"{caller.name(item)} is gone")

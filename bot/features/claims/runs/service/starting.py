@@ -120,7 +120,7 @@ class Starter:
                 rung = turn.rung
                 job = None
                 is_last_look = clock() >= end
-                # Before the look, since ecos may catch up just after it.
+                # Read this before checking for work, since ecos may catch up just after that check.
                 staleness = self.find_staleness(caller, asked) if is_last_look else None
                 if not self._must_wait_to_resume(caller, asked):
                     job = await self._resumed(caller) or await self._start(caller, asked)
@@ -280,7 +280,8 @@ class Starter:
             return None
         pull = repairable(caller, item)
         secret = new_token()
-        job = await self._offered(caller, item, pull)  # first, so that GitHub delays no token
+        # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
+        job = await self._offered(caller, item, pull)
         if job is None or self._backlog.stale.is_stale(item, caller.work()):
             return None
         call, texts = self._call(caller, asked, item, pull)
