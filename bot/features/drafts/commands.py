@@ -60,11 +60,8 @@ def _domain(filling: Filling, option: Word) -> Remark:
 
 def _words(command: Research) -> Words:
     domain = ("--domain", command.domain.words) if command.domain else ()
-    return (
-        "--papers-sync",
-        *domain,
-        *(("--issue", reference(command.issue)) if command.issue else ()),
-    )
+    issue = ("--issue", reference(command.issue)) if command.issue else ()
+    return ("--papers-sync", *domain, *issue)
 
 
 RESEARCH = CommandSpec(

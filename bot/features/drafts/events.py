@@ -11,7 +11,9 @@ APPROVED = "draft.approved"
 
 
 def _approved(step: Transition) -> Iterator[Change]:
-    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
+    if not isinstance(step.payload, Decided):
+        return
+    for fact in step.payload.facts:
         if isinstance(fact, DraftApproved) and (draft := OPEN.of(step.before).get(fact.draft)):
             by = fact.provenance.login if fact.provenance.by else None
             yield Change(

@@ -158,7 +158,7 @@ def _forget_written(branch: State, item: IssueId, aspect: Aspect) -> None:
     """An approved text may replace whatever is there, so the text that was written last does not count any more."""
     own = branch.own.get((item, aspect))
     if own is not None:
-        # the notice was about another text; this one may fit
+        # The notice that the section does not fit was about another text. This one may fit.
         unplaced = SectionEnded(SectionEnd.UNPLACED) in own.details
         details = own.details.without(SectionEnded) if unplaced else own.details
         branch.own = branch.own.set((item, aspect), replace(own, text=None, details=details))

@@ -134,8 +134,10 @@ def _docs(
     if draft in OPEN.of(situation.known):  # the same text asked for another purpose
         draft = draft_id(f"{situation.cause}/{command.purpose}", item)
     if command.purpose is Purpose.BIBLIOGRAPHY:
-        before = []  # they stay until it is known to be new
-    revised = before.pop() if wish and before and not is_stale(before[-1], situation) else None
+        before = []  # Open bibliographies stay until the new one is known to differ.
+    revised = None
+    if wish and before and not is_stale(before[-1], situation):
+        revised = before.pop()
     ended: list[Fact] = [DraftEnded(one, Ending.REPLACED, by) for one in before]
     wanted = DraftAsked(
         draft=draft,
@@ -284,7 +286,7 @@ MEANINGS = (
 )
 
 
-# How people take back the section of an issue's body. One that somebody edited belongs to that person, and stays.
+# `/ecos undo` for a section of an issue's body. A section that somebody edited belongs to that person, and stays.
 
 
 def _written(purpose: Purpose, item: IssueId, known: State) -> Iterator[Act]:

@@ -68,7 +68,9 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from _keys_about(inbound.item, state)
     gone = inbound.item if isinstance(inbound, ItemTransferred) else None
     changed = repositories_of(inbound)
-    for item, section in _sections(state) if changed or gone else ():
+    if not (changed or gone):
+        return
+    for item, section in _sections(state):
         cited_gone = any(cited.item == gone for cited in section.stands)
         if cited_gone or changed.intersection((item.repo, *section.names)):
             yield keys.item_key(item)
@@ -91,7 +93,8 @@ def judging(command: Approve | Reject, here: IssueId | None, state: State) -> It
     drafts = OPEN.of(state)
     known = drafts.get(command.draft) if command.draft is not None else None
     anywhere = {one.item for one in drafts.values()} if here is None else {here}
-    for item in {known.item} if known is not None else anywhere:
+    items = {known.item} if known is not None else anywhere
+    for item in items:
         yield from _keys_about(item, state)
 
 

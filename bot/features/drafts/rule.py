@@ -179,7 +179,7 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
     item = report.item
     muted = silent_until(item, situation.known) > situation.now
     if known.is_update and (muted or report.fault is CrewFault.UNGROUNDED):
-        return Decision((DraftEnded(name, Ending.STALE),))  # its news waits again
+        return Decision((DraftEnded(name, Ending.STALE),))  # Its news waits for another draft.
     if report.body is None:
         return _unwritten(report, known, situation)
     cited = set(report.cites)

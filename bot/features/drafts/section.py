@@ -75,7 +75,7 @@ async def section(task: Task) -> Result:
 
 async def settle_section(task: Task) -> Settlement:
     """Repair what a late write has undone. A section that a person has edited or removed since is left alone."""
-    if task.comment is not None:  # no section was written, but the notice that it does not fit
+    if task.comment is not None:  # Only the notice that the section does not fit was written.
         return await settle_reply(task)
     seen = await read_body(task)
     if not isinstance(seen, Success):
@@ -100,7 +100,8 @@ def _ours(task: Task, standing: Standing | None) -> bool:
         return plan.by_hand or task.text is None or plan.wrote is None
     if plan.by_hand or digest(standing.content) in (plan.wrote, _digest(task)):
         return True
-    return task.tries.uncertain and standing.intact  # by an earlier attempt, from another state
+    # An earlier attempt of this write may have left a text that came from another state.
+    return task.tries.uncertain and standing.intact
 
 
 async def _refused(task: Task, why: str) -> Result:

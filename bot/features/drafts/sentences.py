@@ -93,7 +93,11 @@ def fact(found: DraftFact, say: LogText) -> str:
         case NotesQuoted(draft, quotes):
             return f"draft {draft} quotes the sessions {', '.join(one.session for one in quotes)}"
         case DraftAsked(draft, item, purpose, by, auto=auto, anew=anew):
-            how = ", to be kept up to date" if auto else ", anew" if anew else ""
+            how = ""
+            if auto:
+                how = ", to be kept up to date"
+            elif anew:
+                how = ", anew"
             return f"{who(by)} has {purpose.value} of {say.item(item)} drafted{how}: {draft}"
         case CrewAnswered(draft, step) if step == BRIEF:
             return f"draft {draft}: its facts were frozen; `ecos why {draft}` tells them"

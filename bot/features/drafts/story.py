@@ -185,7 +185,8 @@ class _Story:
             case CrewAnswered(draft, step) if step == LOOKUPS:
                 return f"draft {draft}: ecos noted which files the planner read"
             case CrewAnswered(draft, step):
-                return f"draft {draft}: {'its facts were frozen' if step == BRIEF else f'{step} answered'}"
+                summary = "its facts were frozen" if step == BRIEF else f"{step} answered"
+                return f"draft {draft}: {summary}"
             case CostBooked(draft):
                 return f"draft {draft}: the model was asked, without a result"
             case fact:

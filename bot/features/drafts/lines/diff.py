@@ -101,7 +101,7 @@ def in_body(body: str, old: str, new: str) -> str | None:
     """
     if lines_of(without_sections(body)) != lines_of(old):
         return None
-    if [*map(bool, lines_of(old))] != [*map(bool, lines_of(new))]:  # lines come or go
+    if [*map(bool, lines_of(old))] != [*map(bool, lines_of(new))]:  # Lines are added or removed.
         return with_sections_of(body, new)
     pairs = [pair for pair in zip(lines_of(old), lines_of(new), strict=True) if pair[0]][::-1]
     parts = _ENDS.split(body)

@@ -188,12 +188,12 @@ def _keep_splits(branch: State, edit: EditLines, index: Index) -> None:
     """`--tick` changes only lines that have work, so an open split of the plan stays valid."""
     item = edit.item
     title = branch.items[edit.item].title
-    old, new = (Cited(item, text_stamp(title, body)) for body in (edit.over, edit.text))
+    old = Cited(item, text_stamp(title, edit.over))
+    new = Cited(item, text_stamp(title, edit.text))
     for name in [*open_at(item, branch, Purpose.SPLIT)]:
         draft = OPEN.of(branch)[name]
-        stands, cites = (
-            tuple(new if one == old else one for one in its) for its in (draft.stands, draft.cites)
-        )
+        stands = tuple(new if cited == old else cited for cited in draft.stands)
+        cites = tuple(new if cited == old else cited for cited in draft.cites)
         OPEN.put(branch, name, replace(draft, stands=stands, cites=cites), index)
 
 

@@ -88,10 +88,10 @@ class Plan:
 
     def edit(self, entry: Entry, *, tick: bool, add: Sequence[IssueId] = ()) -> LineEdit:
         repositories = self._audience.state.repositories
-        names = (
-            f"{'' if one.repo == self.item.repo else repositories[one.repo].snapshot.name}#{one.number}"
-            for one in add
-        )
+        names = []
+        for item in add:
+            repo_name = "" if item.repo == self.item.repo else repositories[item.repo].snapshot.name
+            names.append(f"{repo_name}#{item.number}")
         return LineEdit(diff.line_number(self.text, entry.start), tick, ", ".join(names))
 
     def edits(self, pairs: dict[int, list[IssueId]]) -> Iterator[tuple[LineEdit, list[IssueId]]]:
@@ -176,14 +176,16 @@ def proposal(
         remark = "; ".join(_described(one, audience) for one in found[edit])
         hunk = diff.hunk(edit, old[edit.line - 1], remark)
         if len(hunk) < room:
-            hunks[edit], room = hunk, room - len(hunk) - 1
+            hunks[edit] = hunk
+            room -= len(hunk) + 1
     if not hunks:
         return None
     parts = [say.title(), fenced("\n".join(hunks.values()), "diff")]
     if len(hunks) < len(edits):
         parts.append(say.more(count=len(edits) - len(hunks)))
     parts.append(f"<sub>{say.how_to_edit()} {signature if brief.work else ''}".rstrip() + "</sub>")
-    return "\n\n".join(parts), (brief.target, *{one: None for it in hunks for one in found[it]})
+    cited_items = dict.fromkeys(one for edit in hunks for one in found[edit])
+    return "\n\n".join(parts), (brief.target, *cited_items)
 
 
 def _matched(

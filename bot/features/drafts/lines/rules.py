@@ -80,7 +80,9 @@ def _decided(edit: EditLines, state: State, draft: DraftId | None = None) -> tup
     """From the first ``BodySeen`` on, people's edits are stored, so that one that crosses the write is restored."""
     first = BodySeen(edit.item, edit.over, state.items[edit.item].created_at)
     planned = BodySeen(edit.item, edit.text, edit.since, True, edit.over, planned=True)
-    return (*(() if edit.item in state.bodies else (first,)), planned, LinesDecided(edit, draft))
+    if edit.item in state.bodies:
+        return planned, LinesDecided(edit, draft)
+    return first, planned, LinesDecided(edit, draft)
 
 
 def rule(inbound: Inbound, situation: Situation) -> Decision:

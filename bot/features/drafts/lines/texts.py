@@ -40,7 +40,12 @@ WORDINGS = (
 
 
 def _decided(fact: LinesDecided, say: LogText) -> str:
-    why = f"draft {fact.draft}" if fact.draft else "an undo" if fact.edit.undoes else "--tick"
+    if fact.draft:
+        why = f"draft {fact.draft}"
+    elif fact.edit.undoes:
+        why = "an undo"
+    else:
+        why = "--tick"
     return f"lines of {say.item(fact.edit.item)} are to be edited, because of {why}"
 
 

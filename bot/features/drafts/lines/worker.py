@@ -94,9 +94,10 @@ class LineWorker(FeatureWorker):
             return
         if any(one.action == lines.wanted for one in state.outbox.values()):
             return
-        text = salted(found[0], self._around.salt(), Place(item.repo, item.number))
-        grounds = f"tick {known.body} {known.updated_at} {found[1]} {context.now // DAY}"
-        await self._say(TicksDue(item, known.body, text.id, found[1]), item, grounds, text)
+        description, boxes = found
+        text = salted(description, self._around.salt(), Place(item.repo, item.number))
+        grounds = f"tick {known.body} {known.updated_at} {boxes} {context.now // DAY}"
+        await self._say(TicksDue(item, known.body, text.id, boxes), item, grounds, text)
 
     async def _say(self, inbound: Inbound, item: IssueId, grounds: str, *texts: Text) -> None:
         """Propose ``inbound`` once. The log drops a duplicate of an earlier term by its cause."""

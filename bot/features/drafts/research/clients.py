@@ -40,7 +40,8 @@ _FACE = re.compile(r"</?(?:i|b|u|em|strong|sub|sup|scp|tt|mml:\w+)\b[^<>]*>")
 def fetch(query: Query, settings: ResearchSettings) -> tuple[Paper, ...]:
     """Raises ServiceUnavailable or IdRefused."""
     try:
-        return tuple((_arxiv if query.service is Service.ARXIV else _crossref)(query, settings))
+        query_service = _arxiv if query.service is Service.ARXIV else _crossref
+        return tuple(query_service(query, settings))
     except IdRefused:
         raise
     except Exception as error:  # noqa: BLE001 the clients raise errors of many types for odd answers
@@ -106,7 +107,7 @@ def _arxiv(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
     client = arxiv.Client(size, num_retries=0)
     client.query_url_format = settings.arxiv + "?{}"
     search = arxiv.Search(terms, ids, start + size)
-    client._session = _Session(settings.timeout)  # noqa: SLF001 see _Session
+    client._session = _Session(settings.timeout)  # noqa: SLF001 see _ArxivSession
     for one in client.results(search, start):
         later = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{one.journal_ref} {one.comment}")
         yield Paper(

@@ -101,7 +101,8 @@ def _placed(text: str) -> Iterator[tuple[str, bool]]:
 def _entries(text: str) -> Iterator[str]:
     """The lines, with their indent. An indented one continues the one above, unless it has a bullet."""
     indent = entry = ""
-    for row in _HIDDEN.sub(lambda one: one["code"] or " ", with_plain_ends(text)).splitlines():
+    readable_text = _HIDDEN.sub(lambda one: one["code"] or " ", with_plain_ends(text))
+    for row in readable_text.splitlines():
         line = visible(" ".join(row.split()))
         in_list = _BULLET.match(entry[:20])
         if line and row[0].isspace() and in_list and not _BULLET.match(line):

@@ -150,12 +150,13 @@ def _parts(
     known = state.items[plan]
     where = state.repositories[plan.repo].snapshot
     audience = Audience(state, words.get, "", where)
-    title, body = (words.get(one, "") if one else "" for one in (known.title, known.body))
+    title = words.get(known.title, "") if known.title else ""
+    body = words.get(known.body, "") if known.body else ""
     about = plan, "", title, where.visibility, audience.language
     brief = Brief(Purpose.SPLIT, *about, (), (), text=body)
     verified = verify(Proposal(tuple(_proposed(read)), ()), brief, audience, by_model=False)
     starts = _starts(plan, state, words)
-    written = {one.key: one for one in read.issues}
+    issues_by_key = {issue.key: issue for issue in read.issues}
 
     def wrong(key: str, what: str, value: str) -> Mistake:
         at = comment.place_of(value, key, words[version])
@@ -171,20 +172,29 @@ def _parts(
     mistakes = (
         *(Mistake(key, "unreadable") for key in read.unreadable if key not in dict(read.strange)),
         *(wrong(key, "field", line) for key, line in read.strange),
-        *(mistake for one in verified.problems for mistake in named(one)),
-        *(wrong(one.key, "lines", n) for one in read.issues for n in one.lines if n not in starts),
+        *(mistake for problem in verified.problems for mistake in named(problem)),
+        *(
+            wrong(issue.key, "lines", number)
+            for issue in read.issues
+            for number in issue.lines
+            if number not in starts
+        ),
     )
-    parts = tuple(
-        Part(
-            key=one.issue.key,
-            repo=one.repo,
-            after=one.after,
-            waits_for=one.waits_for,
-            unticked=tuple(sorted(read.unticked.intersection(written[one.issue.key].needs))),
-            lines=tuple(sorted({starts[n] for n in written[one.issue.key].lines if n in starts})),
+    parts_in_order: list[Part] = []
+    for checked in verified.issues:
+        shown_issue = issues_by_key[checked.issue.key]
+        line_starts = {starts[number] for number in shown_issue.lines if number in starts}
+        parts_in_order.append(
+            Part(
+                key=checked.issue.key,
+                repo=checked.repo,
+                after=checked.after,
+                waits_for=checked.waits_for,
+                unticked=tuple(sorted(read.unticked.intersection(shown_issue.needs))),
+                lines=tuple(sorted(line_starts)),
+            )
         )
-        for one in verified.issues
-    )
+    parts = tuple(parts_in_order)
     return parts, (*mistakes, *_list_repeats(parts, plan, audience))
 
 
@@ -199,7 +209,8 @@ def _list_repeats(parts: tuple[Part, ...], plan: IssueId, audience: Audience) ->
 def _values(problem: Problem, read: comment.Read, audience: Audience) -> Iterator[tuple[str, str]]:
     """The values of fields that cause ``problem``, each with what is wrong."""
     keys = {*read.unticked, *read.unreadable, *(one.key for one in read.issues)}
-    for issue in (one for one in read.issues if one.key == problem.key):
+    affected_issues = (one for one in read.issues if one.key == problem.key)
+    for issue in affected_issues:
         if problem.flaw is Flaw.REPOSITORY:
             yield problem.flaw.value, issue.repository
         elif problem.flaw is Flaw.UNKNOWN_ITEM:

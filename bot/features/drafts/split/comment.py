@@ -118,11 +118,13 @@ def read(text: str) -> Read:
         if isinstance(piece, list):
             blocks.setdefault(under, []).append(piece)
         elif heading := _HEADING.match(piece):
-            under = key[0] if (key := _KEY.match(heading[1])) else ""
+            key_match = _KEY.match(heading[1])
+            under = key_match[0] if key_match else ""
         elif (box := _BOX.match(piece)) and not _DEPENDENCY.match(box[2]):
             found = _ROW.fullmatch(box[2].strip())
             if box[1] == " ":
-                unticked |= {found[1]: found[2]} if found else {}
+                if found:
+                    unticked[found[1]] = found[2]
             elif found:
                 titles.setdefault(found[1], []).append(found[2])
             else:

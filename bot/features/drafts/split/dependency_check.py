@@ -39,9 +39,8 @@ class DependencyCheck:
         self._audience = audience
         self._state = audience.state
         self._work = Work(audience.state, audience.may_name)
-        self._work.masters |= {
-            plan
-        }  # The approval makes it one, and then more of its entries count.
+        # The approval makes the plan a master issue, and then more of its entries count.
+        self._work.masters |= {plan}
         self._items = contained(plan, self._work)
         self._blockers = defaultdict[IssueId, list[IssueId]](list)
         self.accepted: list[Link] = []

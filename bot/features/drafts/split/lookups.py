@@ -299,12 +299,11 @@ class Lookups(Passages):
         found = await self.verified(proposal, brief)
         problems: list[object] = [*map(self._advice, found.problems)]
         problems += advise_on_dependencies(found.dependencies, self._plan, self._audience())
-        if self._context.limits.model_reads_code:  # they tell which files exist
+        if self._context.limits.model_reads_code:  # The remarks reveal which files exist.
             remarks = (await self._check_paths(proposal)).remarks
             problems += (remark for remark in remarks if remark not in self._made_remarks)
-            self._made_remarks.update(
-                remarks
-            )  # ecos mends what remains, and the critic gets its turn
+            # Each remark is made only once: ecos mends what remains, and the critic gets its turn.
+            self._made_remarks.update(remarks)
         return {"problems": problems[: 4 * MOST_ISSUES]}
 
     async def _search(self, words: str) -> object:
@@ -350,7 +349,8 @@ class Lookups(Passages):
 
     async def _readable(self, work: WorkFact) -> WorkFact:
         row = await self._row(work.item)
-        title, body = (row["title"] or "", row["body"]) if row else ("", "")
+        title = (row["title"] or "") if row else ""
+        body = row["body"] if row else ""
         return replace(work, title=plain(title, WORDS_LIMIT), body=plain(body, WORDS_LIMIT))
 
     async def _repositories(self, _: str) -> object:

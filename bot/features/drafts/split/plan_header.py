@@ -77,9 +77,11 @@ def find_awaited_plans(source: str) -> list[str]:
     front_matter = read_front_matter(source)
     own_words = [entry.words for entry in entries if entry.is_work]
     own_words += (place.line.text for place in places if place.level == 1)
-    own_names = {
-        name for words in own_words for name in [*_list_names(words)][:1] if name in words[:40]
-    }
+    own_names = set()
+    for words in own_words:
+        names_in_line = [*_list_names(words)]
+        if names_in_line and names_in_line[0] in words[:40]:
+            own_names.add(names_in_line[0])
     own_names.add(front_matter.get("id"))
     statements = [
         value

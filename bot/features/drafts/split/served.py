@@ -52,7 +52,9 @@ class LinesMoved(Fact):
 async def _ask(asked: Asked, asking: Asking) -> Answers:
     table = SERVED.of(asked.state)
     found = list[Detail]()
-    for one in incoming_texts(asked.inbound, asked.state, asked.app.user) if table else ():
+    if not table:
+        return (), ()
+    for one in incoming_texts(asked.inbound, asked.state, asked.app.user):
         served = None if one.origin.comment else table.get(one.origin.item)
         if served is None or one.text is None or one.text == served.text:
             continue

@@ -117,7 +117,8 @@ def _reported(message: SplitReported, audience: Audience) -> str:
     for part in message.parts:
         name = audience.name(part.item) if part.item else ""
         if message.undone:
-            rows += [say.undone_part(name=name, closed=part.closed)] if name else []
+            if name:
+                rows.append(say.undone_part(name=name, closed=part.closed))
         elif name:
             rows.append(say.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked)))
         else:

@@ -151,7 +151,7 @@ def verify(
     verifier = _Verifier(proposal, brief, audience, by_model, findings or Findings())
     kept = dict[str, Checked]()
     problems = list[Problem]()
-    keys = Counter(one.key for one in proposal.issues)
+    keys = Counter(issue.key for issue in proposal.issues)
     for place, issue in enumerate(proposal.issues):
         key = issue.key if _KEY.fullmatch(issue.key) else ""
         if place >= MOST_ISSUES:
@@ -162,19 +162,23 @@ def verify(
             problems += found
         else:
             kept[key] = verifier.checked(issue)
-    for problem in verifier.duplicates([*kept.values()]) if by_model else ():
-        problems.append(problem)
-        del kept[problem.key]
-    after = {key: [one for one in checked.after if one in kept] for key, checked in kept.items()}
-    cyclic = [key for key in kept if any(key in _below(one, after) for one in after[key])]
+    if by_model:
+        for problem in verifier.duplicates([*kept.values()]):
+            problems.append(problem)
+            del kept[problem.key]
+    after = {key: [need for need in checked.after if need in kept] for key, checked in kept.items()}
+    cyclic = [key for key in kept if any(key in _below(need, after) for need in after[key])]
     problems += (Problem(key, Flaw.CYCLE) for key in cyclic)
-    sound = {key: one for key, one in kept.items() if key not in cyclic}
+    sound = {key: checked for key, checked in kept.items() if key not in cyclic}
     issues = _ordered(verifier.pass_on_blockers(proposal.issues, sound, problems))
-    covered = {line for one in issues for line in one.issue.lines}
+    covered = {line for checked in issues for line in checked.issue.lines}
     left_out = verifier.list_left_out(proposal.left_out, covered)
-    meant = {line for one in proposal.issues for line in one.lines}
-    meant |= {one.id for one in brief.theory[proposal.lines_read :] if proposal.lines_read}
-    unexplained = (one.line for one in left_out if by_model and not (one.why or one.line in meant))
+    meant = {line for issue in proposal.issues for line in issue.lines}
+    if proposal.lines_read:  # The model need not explain the lines that it did not get to read.
+        meant |= {fact.id for fact in brief.theory[proposal.lines_read :]}
+    unexplained = (
+        entry.line for entry in left_out if by_model and not (entry.why or entry.line in meant)
+    )
     problems += (Problem(line, Flaw.UNCOVERED) for line in unexplained)
     dependencies = tuple(
         replace(dependency, why=verifier.reason(dependency.why))
@@ -217,8 +221,9 @@ def join_given_texts(brief: Brief) -> str:
     texts = [brief.title, brief.text]
     if brief.wish:
         texts.append(brief.wish.words)
-        for issue in brief.wish.earlier.issues if brief.wish.earlier else ():
-            texts += (issue.title, issue.body, issue.quote)
+        if brief.wish.earlier:
+            for issue in brief.wish.earlier.issues:
+                texts += (issue.title, issue.body, issue.quote)
     return "\n".join(texts)
 
 
@@ -458,7 +463,8 @@ class _Verifier:
         cited: dict[str, Mention | None] = {text[one.start : one.end]: one for one in found}
         cited |= {one: read_reference(one, 0, grammar) for one in _REFERENCE.findall(prose)}
         for words, mention in cited.items():
-            item, filed = (mention and _item(mention, one) for one in (self._audience, there))
+            item = mention and _item(mention, self._audience)
+            filed = mention and _item(mention, there)
             if item != filed or not (
                 item or re.search(rf"{re.escape(words)}(?![0-9])", self._plan)
             ):

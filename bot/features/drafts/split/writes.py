@@ -116,9 +116,10 @@ def _in_repository(task: Task, action: FilePart | ClosePart, audience: Audience)
     """With the issue's title and text. Without them if they are erased, or may not be in its repository any more."""
     state = audience.state
     split = _split(action, audience.state)
-    if split is None or (repo := split.part(action.key).repo) not in destinations(
-        action.item, audience
-    ):
+    if split is None:
+        return task
+    repo = split.part(action.key).repo
+    if repo not in destinations(action.item, audience):
         return task
     issues = comment.read(audience.words(split.body) or "").issues
     issue = next((one for one in issues if one.key == action.key), None)

@@ -207,7 +207,8 @@ class DraftRunner(DraftWriter):
             for step, text in draft.steps[1:]
             if (words := self._context.words(text)) is not None
         )
-        allowance = self._reserved[name] = self._allowance(draft)
+        allowance = self._allowance(draft)
+        self._reserved[name] = allowance
         steps: list[Awaitable[None]] = []
 
         def stepped(step: Step) -> None:

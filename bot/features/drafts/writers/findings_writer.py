@@ -49,9 +49,12 @@ def with_part(
         before = section[: old.start()]
         after = section[old.end() :]
     else:
-        before, after = f"{section or f'## {say.findings_title()}'}\n\n", ""
+        start = section or f"## {say.findings_title()}"
+        before = f"{start}\n\n"
+        after = ""
     room = min(PART_LIMIT, LIMIT - len(before) - len(after))
-    blocks, shown = [f"### {say.session_title(session=session)}"], []
+    blocks = [f"### {say.session_title(session=session)}"]
+    shown: list[Note] = []
     elsewhere = {*(before + after).splitlines()}
     repeated = 0  # a restored session has copies
     for kind in KINDS:
@@ -102,9 +105,8 @@ class FindingsWriter(DraftWriter):
     async def _read(self, name: DraftId, draft: Draft) -> tuple[NotesRead, tuple[Text, ...]]:
         item = draft.item
         section = SECTIONS[self.purpose].of(self._context.state).get(item)
-        words = earlier = (
-            await standing_text(item, self.purpose, section, self._context) if section else ""
-        )
+        earlier = await standing_text(item, self.purpose, section, self._context) if section else ""
+        words = earlier
         say = TEXTS[self._audience(item).language]
         quotes = []
         unheard = 0

@@ -85,7 +85,8 @@ class PapersWriter(DraftWriter):
         section = SECTIONS[self.purpose].of(self._context.state).get(item)
         if section is None:
             return ()
-        approved = standing = self._context.words(section.body)
+        approved = self._context.words(section.body)
+        standing = approved
         with suppress(Outage):
             standing = await standing_text(item, self.purpose, section, self._context)
         return (approved, standing) if standing else ()

@@ -180,7 +180,10 @@ class Updates(Report):
             for master, quoted_items in parts.items()
             if self._has_news(master, quoted_items)
         }
-        if shown := changed or ({} if self._draft.unasked else parts):
+        shown = changed
+        if not changed and not self._draft.unasked:
+            shown = parts
+        if shown:
             yield f"## {self._say.updates_title()}"
         for master, quoted_items in shown.items():
             yield f"\n{self._head(master)}\n"
@@ -228,7 +231,8 @@ class Summary(Report):
     def __init__(self, draft: Draft, audience: Audience) -> None:
         super().__init__(draft, audience)
         self._links = linked_masters(draft.item, audience)
-        self._own = own = progress(draft.item, audience)
+        own = progress(draft.item, audience)
+        self._own = own
         self._lists = {
             "finished": [*own.finished],
             "not-planned": [*own.dropped],

@@ -55,10 +55,15 @@ def section(brief: Brief, found: Sequence[Found], finished: Finished, name: Name
     say = TEXTS[brief.language]
     room = LIMIT
     writer = _Writer(say, finished.engine, name)
-    parts, left_out = [f"## {say.theory_title()}"], 0
+    parts = [f"## {say.theory_title()}"]
+    left_out = 0
     for finding in ORDER:
         rows = [f"- {writer.sentence(one)}" for one in found if one.finding is finding]
-        kept = [row for row in rows if (room := room - len(row)) >= 0]
+        kept = []
+        for row in rows:
+            room -= len(row)
+            if room >= 0:
+                kept.append(row)
         left_out += len(rows) - len(kept)
         if kept:
             parts.append("\n".join((f"**{say.finding(finding=finding.value)}**\n", *kept)))

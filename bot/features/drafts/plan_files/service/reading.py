@@ -31,7 +31,8 @@ async def read_plan_file(
             Reason.NOT_FOUND,
             "write the path from the repository's root, such as plans/cards.md",
         )
-    for ref, file_path in _list_readings(path) if has_ref else ((None, path),):
+    candidates = _list_readings(path) if has_ref else ((None, path),)
+    for ref, file_path in candidates:
         commit = read_newest_commit(await github.send(newest_commit_call(installation, name, ref)))
         if commit is None:
             continue

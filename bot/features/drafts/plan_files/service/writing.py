@@ -96,7 +96,8 @@ async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
         await calls.replica.wait_until(lambda: _has_version(find_issue(), file))
     if issue.item not in TRACKED.of(calls.replica.state):
         await calls.decide(CommandSubmitted(issue.item, by, ("track",)))
-    # A text of ecos states no links, so the person's command does. It checks rights and readers as usual.
+    # A text that ecos wrote states no links, so they are made by commands in the person's name.
+    # These check rights and readers as usual.
     for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
         link = ("link", str(ref_of(calls.replica.state, part)), "as", "contains")
         await calls.decide(CommandSubmitted(issue.item, by, link))

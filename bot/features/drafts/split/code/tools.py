@@ -113,7 +113,8 @@ class CodeTools:
         state = self._context.state
         plan = self._plan.repo
         seen = [(repo, tuple(texts)) for repo, texts in self.seen.items()]
-        for issue in brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ():
+        earlier_issues = brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ()
+        for issue in earlier_issues:
             # A wish may move an issue, with the code that an earlier run has put into it.
             home = verify.repository_named(issue.repository, self._audience())
             if home is not None:
@@ -125,7 +126,10 @@ class CodeTools:
             private: list[str] = []
             known = list(given)
             for repo, texts in seen:
-                (known if may_show_code(state, repo, where) else private).extend(texts)
+                if may_show_code(state, repo, where):
+                    known.extend(texts)
+                else:
+                    private.extend(texts)
             is_public = state.repositories[where].snapshot.visibility is Visibility.PUBLIC
             if is_public and not may_show_code(state, plan, where):
                 private += find_code_blocks(brief.text)  # people paste code into plans and comments

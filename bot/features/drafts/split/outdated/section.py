@@ -67,7 +67,9 @@ class _Comparison:
         entry_at = {entry.start: entry for entry in wanted}
         self._lines_of = defaultdict[IssueId, list[Entry]](list)
         for listed in read_listing(plan, audience.work, as_master=True).entries:
-            for item in listed.items if listed.start in entry_at else ():
+            if listed.start not in entry_at:
+                continue
+            for item in listed.items:
                 self._lines_of[item].append(entry_at[listed.start])
 
     def list_rows(self) -> Iterator[tuple[IssueId, str]]:
