@@ -41,8 +41,10 @@ class ListReader(Generic[T]):
 
     def __init__(self, kind: ChangeList[T], time: Callable[[T], Instant], since: Instant) -> None:
         self.kind = kind
-        self.since = self.complete = since
-        self.asked = self.refused_until = Instant(0)
+        self.since = since
+        self.complete = since
+        self.asked = Instant(0)
+        self.refused_until = Instant(0)
         self._time = time
         self._etag = ""
         self._seen: set[bytes] = set()

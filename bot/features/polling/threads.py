@@ -178,8 +178,9 @@ def _differences(work: Import, thread: Thread) -> Differences:
         stored = state.heads.get(item), BRANCHES.of(state).get(item)
         marks = read.state is ItemState.OPEN and shown != stored
     return Differences(
-        read.body != (known.body and words(known.body)),
-        (read.state, read.title, read.draft) != (known.state, words(known.title), known.draft),
-        marks,
-        known.updated_at < read.updated_at,
+        body=read.body != (known.body and words(known.body)),
+        other=(read.state, read.title, read.draft)
+        != (known.state, words(known.title), known.draft),
+        marks=marks,
+        time=known.updated_at < read.updated_at,
     )

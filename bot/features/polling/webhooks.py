@@ -303,8 +303,9 @@ def _comment(thread: Thread, comment: Written, window: Window) -> Hook:
     # GraphQL may name a later edit than the listed text has: that one is still to be logged
     times = (edit and edit.at, comment.updated_at) if edited else ()
     at = min((time for time in times if time), default=None)
+    creation_action = "submitted" if review else "created"
     payload = {
-        "action": "edited" if edited else "submitted" if review else "created",
+        "action": "edited" if edited else creation_action,
         "sender": edit.by if edit else author,
         holder: thread.item.json,
         "review" if review else "comment": comment.json,

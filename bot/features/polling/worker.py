@@ -77,7 +77,9 @@ class Poller(FeatureWorker):
         super().__init__(context, around)
         self._served: dict[RepoId, _Served] = {}
         self._listing: object = None
-        self._listed_at = self._began = self._since = Instant(0)
+        self._listed_at = Instant(0)
+        self._began = Instant(0)
+        self._since = Instant(0)
         self._counted: deque[Instant] = deque()
         self._reading = 0
         self._queue: list[tuple[RepoId, Signal]] = []
@@ -134,7 +136,7 @@ class Poller(FeatureWorker):
         if pace.beside_webhooks:
             self._since = Instant(max(self._began, min(marked, context.now - pace.deletions)))
             await context.scheduler.sleep_until(Instant(context.now + pace.wait))
-        else:  # `ecos doctor` sees by it how ecos last ran
+        else:  # This entry tells `ecos doctor` that ecos last ran by polling.
             await context.propose(Reconciled(context.state.reconciled), MARK)
         for repo in sorted(self._in_state()):
             self._add(repo, self._since)
@@ -169,11 +171,12 @@ class Poller(FeatureWorker):
             listed |= {r.id: r for r in reached if selects(selection, r.candidate())}
         summary = installations, {repo: r.snapshot() for repo, r in listed.items()}
         differs = missing.keys() - listed.keys() or not all(map(self._is_known, listed.values()))
-        # not right after a change of the state, which the list may lag behind
+        # A difference does not count right after a change of the state, since the list may lag behind that.
         regular = context.now >= self._listed_at + self._pace.repositories
         if self._listing not in (None, summary) or (differs and regular and context.surveyed):
             context.survey_wanted()
-        self._listing, paused = summary, not self._may_ask()
+        paused = not self._may_ask()
+        self._listing = summary
         context.github_answered()
         if paused and not self._pace.beside_webhooks:
             context.freshness.fall_behind()
