@@ -11,7 +11,9 @@ OPENED, JOINED, CLOSED = TYPES = ("session.opened", "session.joined", "session.c
 
 
 def _changes(step: Transition) -> Iterator[Change]:
-    for fact in step.payload.facts if isinstance(step.payload, Decided) else ():
+    if not isinstance(step.payload, Decided):
+        return
+    for fact in step.payload.facts:
         if not isinstance(fact, (SessionOpened, SessionJoined, SessionClosed)):
             continue
         data = {"session": fact.session, "by": str(fact.by) if fact.by else None}

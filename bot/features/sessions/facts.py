@@ -73,7 +73,8 @@ class SessionDeleted(Fact):
 
 
 Changing = TypeVar(
-    "Changing", bound=SessionJoined | SessionNoted | SessionErased | SessionWarned | SessionClosed
+    "SessionUpdateFact",
+    bound=SessionJoined | SessionNoted | SessionErased | SessionWarned | SessionClosed,
 )
 
 

@@ -89,9 +89,8 @@ def _render(message: SessionReply, audience: Audience) -> str:
     if message.news is News.OPENED:
         if session.replicas > 1:
             parts.append(say.unchecked(replicas=session.replicas))
-        if (
-            count := len(sessions_at(message.item, audience.state))
-        ) >= WARNING_SHARE * MOST_SESSIONS:
+        count = len(sessions_at(message.item, audience.state))
+        if count >= WARNING_SHARE * MOST_SESSIONS:
             parts.append(say.many_sessions(count=count, most=MOST_SESSIONS))
     return "\n\n".join(parts)
 

@@ -227,7 +227,8 @@ async def commit_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:
     """Raises UserMistake if it is refused, and Outage. A call that changes nothing does not enter the log."""
     tried = act(call, calls.replica.state, calls.ports.now())
     changes = tried and isinstance(tried, tuple)
-    for message in (await calls.decide(call, *texts))[1] if changes else (tried,):
+    messages = (await calls.decide(call, *texts))[1] if changes else (tried,)
+    for message in messages:
         if isinstance(message, SessionRefused):
             raise UserMistake(str(refusal(message)))
 

@@ -52,13 +52,14 @@ def check(
     known = gone.outside((one, start, min(end, clocks[one])) for one, start, end in deletions)
     notes = Ranges((client, clock, clock + 1) for client, clock in keyed)
     in_pad = notes.outside(document.keyed.outside(known))
-    _check_cuts(accepted := Update(insertions, tuple(in_pad)), document)
+    accepted = Update(insertions, tuple(in_pad))
+    _check_cuts(accepted, document)
     early = any(one.end > clocks[one.client] for one in own)
     return Checked(
-        accepted,
-        early or any(end > clocks[client] for client, _, end in deletions),
-        frozenset(one.client for one in new).difference(clients),
-        in_pad != known,
+        accepted=accepted,
+        early=early or any(end > clocks[client] for client, _, end in deletions),
+        foreign=frozenset(one.client for one in new).difference(clients),
+        deletes_notes=in_pad != known,
     )
 
 

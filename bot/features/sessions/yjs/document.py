@@ -47,11 +47,9 @@ class Document:
     def for_check(self) -> "Document":
         """A copy against which a thread can check an update, while this one changes."""
         other = copy(self)
-        other.clocks, other.keyed, other.deleted = (
-            {**self.clocks},
-            self.keyed.copy(),
-            self.deleted.copy(),
-        )
+        other.clocks = {**self.clocks}
+        other.keyed = self.keyed.copy()
+        other.deleted = self.deleted.copy()
         return other
 
     def state(self) -> bytes:

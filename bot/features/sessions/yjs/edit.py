@@ -66,10 +66,8 @@ class Eraser:
 
     def __init__(self, erasures: Sequence[Erasure]) -> None:
         self._any = bool(erasures)
-        self._notes, self._pad = (
-            Ranges((one.client, one.start, one.end) for one in erasures if one.pad is pad)
-            for pad in (False, True)
-        )
+        self._notes = Ranges((one.client, one.start, one.end) for one in erasures if not one.pad)
+        self._pad = Ranges((one.client, one.start, one.end) for one in erasures if one.pad)
 
     def __call__(self, packed: bytes) -> bytes:
         if not self._any:

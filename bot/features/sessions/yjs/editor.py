@@ -143,7 +143,8 @@ class Editor:
         if fresh and checked.foreign - unknown:
             self._tell("edits under the client id of another were left out: use a new Y.Doc")
         if checked.early:
-            self._early = self._early if self._early is not None else dict(document.clocks)
+            if self._early is None:
+                self._early = dict(document.clocks)
             self._unsettled.set()
 
     async def _show(self, cursors: Collection[Cursor]) -> None:

@@ -144,7 +144,8 @@ class Sessions:
         client = RESERVED[1 + self._number(name) % (len(RESERVED) - 1)]
         clock = document.clocks.get(client, 0)
         at = self.now()
-        if kind in TASK_KINDS:  # it replaces what is known, even from a clock that is ahead
+        # The new status of a task must win over the known ones, even over one from a clock that is ahead.
+        if kind in TASK_KINDS:
             later = (one for one in document.notes if one.at >= at and one.kind in TASK_KINDS)
             times = (one.at + 1 for one in later if task_name(one.text) == task_name(text))
             at = Instant(max(times, default=at))
@@ -155,12 +156,14 @@ class Sessions:
 
     def write(self, name: SessionId, by: str, update: Update) -> None:
         """``update`` must already be checked. Raises UserMistake if the session is full."""
-        self._require_room(name, edits := _edits(self.now(), by, update))
+        edits = _edits(self.now(), by, update)
+        self._require_room(name, edits)
         self._add(name, edits)
 
     async def write_large(self, name: SessionId, by: str, update: Update) -> None:
         """Like ``write``, but yields to other coroutines. The caller must hold the lock ``large``."""
-        self._require_room(name, edits := await asyncio.to_thread(_edits, self.now(), by, update))
+        edits = await asyncio.to_thread(_edits, self.now(), by, update)
+        self._require_room(name, edits)
         for one in edits:
             if name in self.documents.lengths():
                 self._add(name, [one])
@@ -181,7 +184,8 @@ class Sessions:
             await self._store.flush()
 
     def show(self, name: SessionId, cursor: Cursor) -> None:
-        self._notified(body := json.dumps((name, *cursor)).encode())
+        body = json.dumps((name, *cursor)).encode()
+        self._notified(body)
         if self.gossip is not None:
             self.gossip.notify(body)
 

@@ -35,7 +35,9 @@ class Store:
         self.sizes: Counter[str] = Counter()
         self._path = path
         self._db = Database(path, _SCHEMA, _ADVICE)
-        self._unread = self._unwiped = path is not None and path.exists()
+        has_file = path is not None and path.exists()
+        self._unread = has_file
+        self._unwiped = has_file
 
     def open(self) -> None:
         if self._unread:

@@ -151,7 +151,9 @@ def _insertion(reader: Reader, flags: int, client: int, clock: int) -> Insertion
 
 def _note(reader: Reader, key: str) -> Note:
     fields = {}
-    for _ in range(4 if reader.byte() == OBJECT and reader.number() == 4 else 0):
+    has_four_fields = reader.byte() == OBJECT and reader.number() == 4
+    field_count = 4 if has_four_fields else 0
+    for _ in range(field_count):
         name = reader.string()
         fields[name] = reader.scalar()
         if fields[name] is None:
