@@ -26,11 +26,9 @@ def is_hidden(letter: str) -> bool:
 
 def visible(row: str) -> str:
     """The row without its hidden characters."""
-    return (
-        row
-        if row.isascii() and row.isprintable()
-        else "".join(letter for letter in row if not is_hidden(letter))
-    )
+    if row.isascii() and row.isprintable():
+        return row
+    return "".join(letter for letter in row if not is_hidden(letter))
 
 
 def address(row: str, slug: str) -> int | None:

@@ -136,7 +136,8 @@ def with_quotes_marked(source: str) -> str:
         if token.type == "blockquote_open" and token.map and token.map[0] >= end:
             line = lines[token.map[0]]
             if not (token.level == 0 and _ALERT.fullmatch(line.lstrip())):
-                marks[token.map[0]], end = line[: line.index(">")], token.map[1]
+                marks[token.map[0]] = line[: line.index(">")]
+                end = token.map[1]
     for number, indent in marks.items():
         quote = lines[number][len(indent) :]
         lines[number] = f"{indent}> {QUOTE_MARK}\n{' ' * len(indent)}{quote}"

@@ -115,7 +115,8 @@ def read_links(
 
 def _in_plan(claims: Iterator[LinkStatement], outline: Outline) -> Iterator[LinkStatement]:
     """Downgrade or drop what an entry says of its own work: that is not a statement about the plan."""
-    numbers, aside = ({one.start for one in some} for some in (outline.numbers, outline.aside))
+    numbers = {mention.start for mention in outline.numbers}
+    aside = {mention.start for mention in outline.aside}
     for claim in claims:
         if claim.mention.start in aside:
             yield _mentioned(claim.mention)
@@ -179,9 +180,8 @@ def _in_tasklists(source: str, grammar: Grammar) -> Iterator[LinkStatement | Unr
     lines = read(bare).lines if blocks else ()
     starts = [line.start for line in lines]
     for start, end in blocks:
-        for one in _read(
-            lines[bisect_left(starts, start) : bisect_left(starts, end)], bare, grammar
-        ):
+        block_lines = lines[bisect_left(starts, start) : bisect_left(starts, end)]
+        for one in _read(block_lines, bare, grammar):
             if isinstance(one, Unread) or one.relation is Relation.DEPENDS_ON:
                 yield one
 
@@ -200,9 +200,8 @@ def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[Link
             over = above.over(one, source)
             if one.line.start in stack:
                 for nth, group in enumerate(one.groups):
-                    yield from _of_group(
-                        one.line, group, GroupStatement(None if nth else stack[one.line.start])
-                    )
+                    stack_relation = None if nth else stack[one.line.start]
+                    yield from _of_group(one.line, group, GroupStatement(stack_relation))
             else:
                 labels = trailers(one.line, one.groups, source, grammar)
                 if not labels and one.line.start in entries:

@@ -139,8 +139,10 @@ def _linked(line: Line, grammar: Grammar) -> Iterator[Sighting]:
 
 
 def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
+    if not _SIGN.search(line.text):
+        return
     last = -1
-    for match in _WORDS.finditer(line.text) if _SIGN.search(line.text) else ():
+    for match in _WORDS.finditer(line.text):
         if match["after"] is not None and match.start() != last + 1:
             continue
         code = line.code_at(match.start(), source) if match["code"] else None

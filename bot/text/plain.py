@@ -45,8 +45,8 @@ def borrowed(words: str) -> str:
     It must still be escaped when it is rendered. Idempotent.
     """
     line = plain(words, 10_000).translate(_SIGNS)
-    while (inert := _inert(line)) != line:
-        line = inert  # what was apart may form a call or an address now
+    while (stripped := _inert(line)) != line:
+        line = stripped  # A removal may have joined two parts into a new command, mention or URL.
     return plain(_JOINED.sub(" ", line), LIMIT)
 
 

@@ -74,9 +74,12 @@ def roles(line: Line, source: str, grammar: Grammar) -> Iterator[Named]:
     """Each mention of ``line``. Those in one list, such as ``#3 and #4``, have the same role."""
     for group in _groups(line, source, grammar):
         role = role_at(line.text, group[0].begin, group[-1].end, grammar)
-        for one in (seen.mention for seen in group):
-            of_comment = role is not Role.REQUIRED and _COMMENT.search(source, one.start, one.end)
-            yield one, Role.CITED if of_comment else role
+        for line_mention in group:
+            mention = line_mention.mention
+            of_comment = role is not Role.REQUIRED and _COMMENT.search(
+                source, mention.start, mention.end
+            )
+            yield mention, Role.CITED if of_comment else role
 
 
 def find_alternatives(line: Line, source: str, grammar: Grammar) -> Iterator[tuple[Mention, ...]]:

@@ -62,7 +62,8 @@ def _read_words(text: str) -> tuple[str, ...]:
     for place, word in enumerate(text.split()):
         is_name = word.isdecimal() or (place and len(word) == 1 and word.isupper())
         words += [word] if is_name else keys(word)
-        words += ["+"] * bool(_LOGIC.search(word.lower()))
+        if _LOGIC.search(word.lower()):
+            words.append("+")
     return tuple(words)
 
 

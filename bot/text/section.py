@@ -88,7 +88,8 @@ def with_section(body: str | None, name: str, content: str | None) -> str:
     found = _sections(body)
     people = _without(body, found)
     mine = [one for one in found if one.name == name]
-    rest = _without(body, _copies(mine, None if content is None else _token(name, content)))
+    new_token = None if content is None else _token(name, content)
+    rest = _without(body, _copies(mine, new_token))
     if content is None:
         return _gone(rest, mine[0], people) if mine else body
     written = _written(name, content, _newline(body))
@@ -98,7 +99,7 @@ def with_section(body: str | None, name: str, content: str | None) -> str:
         raise Unplaceable("the body has too many lines")
     wanted = Standing(with_plain_ends(content), intact=True)
     first = mine[0] if mine else None
-    # a copy stays if the lines around it would mean something else without it
+    # Try without the copies first. They stay if their removal would change the meaning of the lines around them.
     for placed in chain(_places(rest, first, written), _places(body, first, written)):
         sections = _sections(placed)
         if _without(placed, sections) == people and _standing(sections, name) == wanted:
@@ -149,7 +150,7 @@ def _sections(body: str) -> list[_Section]:
         pair = _pair(marker, following)
         if section is not None:
             at = section.end
-            # in code it is a quotation, down to its last marker
+            # A section that begins inside code or a comment is a quotation, up to its last marker.
             if not blocks.is_veiled(line_at(body, section.start)):
                 found.append(section)
         elif pair is not None and _intact(body, pair[1], at) is None:
@@ -185,7 +186,8 @@ def _intact(body: str, marker: _Marker, at: int) -> _Section | None:
     if marker.opens and (newline := body.find("\n", end)) >= 0:
         closing = _MARKER.match(body, newline + 1)
         same = closing is not None and closing[1] == "end" and closing[4] == wanted
-        end = closing.end() if closing is not None and same else end
+        if closing is not None and same:
+            end = closing.end()
     return _Section(start, end, marker.token, Standing(with_plain_ends(content), intact=True))
 
 

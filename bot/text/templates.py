@@ -15,7 +15,7 @@ from markupsafe import Markup as Markdown
 from bot.text.escape import code, inert
 from bot.vocabulary import Language
 
-__all__ = ["Markdown", "Texts"]
+__all__ = ["Markdown", "MessageTemplates"]
 
 _PLAIN = re.compile(
     r"(?!.*\b(?:GH-|www\.))[A-Za-z0-9](?:[A-Za-z0-9 .-]|_(?=[A-Za-z0-9])|:(?=[0-9]))*",
@@ -59,7 +59,7 @@ def _shown(value: object) -> Markdown:
     raise TypeError(f"a text shows words and numbers, not {value!r}")
 
 
-# Escaping is on, so that macros return Markdown; what is escaped, and how, is decided by _shown.
+# Escaping is on, so that macros return Markdown. _escape_value decides what is escaped, and how.
 _ENVIRONMENT = Environment(
     autoescape=True,
     finalize=_shown,

@@ -17,7 +17,7 @@ LINE_LIMIT = 4_000
 
 _EOL = re.compile(r"\r\n|\r|\n")
 _FENCE = re.compile(r"`{3}|~{3}")
-# code within HTML, or what is not shown at all: up to its end, or to the end of the block
+# Matches code within HTML, or HTML that is not shown at all, up to its own end or the end of the block.
 _VEILED = re.compile(
     r"<!--(?:-?>|.*?(?:-->|\Z))|<\?.*?(?:\?>|\Z)|<!\[CDATA\[.*?(?:\]\]>|\Z)|<![a-z].*?(?:>|\Z)"
     r"|<(?P<tag>pre|code|script|style|textarea)(?=[\s>]).*?(?:(?P<ended></(?P=tag)\s*>)|\Z)",
@@ -106,7 +106,8 @@ def _veils(block: Token, rows: list[str]) -> Iterator[_Veil]:
     if block.type == "fence":
         yield _veil(first, after - 1, rows)
     if block.type == "html_block":
-        for one in _VEILED.finditer(content := block.content.removesuffix("\n")):
+        content = block.content.removesuffix("\n")
+        for one in _VEILED.finditer(content):
             begin = first + content.count("\n", 0, one.start())
             end = begin + one[0].count("\n")
             if one["tag"] and not one["ended"]:
@@ -132,5 +133,5 @@ def _parsed(text: str) -> list[Token]:
 
 @cache
 def _parser() -> MarkdownIt:
-    # definitions of links end no block, and are slow to parse
+    # Link definitions are disabled, since they end no block and are slow to parse.
     return MarkdownIt("commonmark").disable("reference")

@@ -23,7 +23,9 @@ def cut(
 ) -> list[Line]:
     """Cut a block into lines. ``starts``: the offset in the source of each line's first code point."""
     lines: list[Line] = []
-    begin = at = link = 0
+    begin = 0
+    at = 0
+    link = 0
     for row, start in zip(content.split("\n"), starts, strict=True):
         first = begin + len(row) - len(row.lstrip())
         last = begin + len(row.rstrip())

@@ -78,17 +78,22 @@ class _Reader:
         self.source = source
         self.lines: list[Line] = []
         self.notes: list[Line] = []
-        self.quoted = self.noting = False
-        """Whether there was a quote, and whether the one that is open is a note."""
+        self.quoted = False
+        """Whether the text has had a top-level quote, other than an alert, so far."""
+        self.noting = False
+        """Whether the quote that is open is a note."""
         self.starts, self.rows, self.read_to = _rows(source)
         self.flat = [0, *accumulate(len(row) + 1 for row in self.rows)]
         """Where each row begins in the text that markdown-it gets, which has one character for each line end."""
         self.effort = 0
-        self.items = self.quotes = 0
+        self.items = 0
+        self.quotes = 0
         self.folds = {"details": 0, "blockquote": 0}
         self.env: dict[str, object] = {}
-        self.row = self.column = 0
-        """Where the last table cell ended."""
+        self.row = 0
+        """The row of the last table cell."""
+        self.column = 0
+        """The column at which the last table cell ended."""
 
     def run(self) -> None:
         text = "\n".join(self.rows)
@@ -157,11 +162,12 @@ class _Reader:
             depth = self.items + self.folds["details"] + bool(_FOOTNOTE.match(content))
             lines = self.notes if self.quotes else self.lines
             found = cut(content, starts, (block, depth), marks, anchors)
-            lines += (
-                [replace(one, folded=True) for one in found] if self.folds["details"] else found
-            )
-        for tag in () if self.quotes else tags:
-            self._fold(tag)
+            if self.folds["details"]:
+                found = [replace(line, folded=True) for line in found]
+            lines += found
+        if not self.quotes:
+            for tag in tags:
+                self._fold(tag)
         return True
 
     def _take_html(self, token: Token) -> None:

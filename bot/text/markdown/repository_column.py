@@ -34,6 +34,7 @@ def add_repositories(lines: Sequence[Line], source: str) -> Iterator[Line]:
         )
         name = next(filter(_NAME.fullmatch, names), "")
         for column, cell in cells:
-            yield (
-                replace(cell, repository=name) if _ISSUE.fullmatch(header.get(column, "")) else cell
-            )
+            if _ISSUE.fullmatch(header.get(column, "")):
+                yield replace(cell, repository=name)
+            else:
+                yield cell

@@ -11,8 +11,10 @@ _FENCE = re.compile(r"^ {0,3}(`{3,}|~{3,})([^\r\n]*)", re.MULTILINE)
 def unfenced(source: str) -> tuple[str, list[tuple[int, int]]]:
     """``source`` with blanks in place of the fences of its ``[tasklist]`` blocks, and where these blocks are."""
     blocks: list[tuple[int, int]] = []
-    letters = [*source] if "[tasklist]" in source else []
-    for opening, closing in find_fences(source) if letters else ():
+    if "[tasklist]" not in source:
+        return source, blocks
+    letters = [*source]
+    for opening, closing in find_fences(source):
         if opening[2].strip() == "[tasklist]":
             blocks.append((opening.start(), closing.end()))
             for fence in (opening, closing):

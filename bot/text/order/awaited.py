@@ -85,7 +85,8 @@ def _read_cell(
         return []
     nodes = [*cells.find_by_words(passage.awaited, passage)]
     others: list[str] = []
-    for part in [] if nodes else split_cell(passage.awaited):
+    parts = [] if nodes else split_cell(passage.awaited)
+    for part in parts:
         words = " ".join(re.findall(r"\w+|\?", folded(part) + "?" * ("?" in part)))
         if _EVERYTHING.fullmatch(words):
             awaited.all_above = True

@@ -128,7 +128,8 @@ class _Convention:
                 continue
             title = folded(phase.line.text)
             is_story = bool(_STORY.search(title))
-            if not (follows_story if is_story else _SIDE_BY_SIDE.search(title)):
+            is_parallel = follows_story if is_story else bool(_SIDE_BY_SIDE.search(title))
+            if not is_parallel:
                 before = before + beside
                 beside = []
             starts = [task.line.start for task in tasks]

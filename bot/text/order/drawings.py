@@ -50,7 +50,10 @@ def read_drawing(rows: Sequence[str], names: Names) -> Iterator[tuple[int, Pair]
         reached = set[int]()
         for cell, step in _find_loose_ends(start, strokes, followed):
             if nodes := _find_touched(cell, step, work):
-                (earlier if step in (_UP, _LEFT) else later).extend(nodes)
+                if step in (_UP, _LEFT):
+                    earlier.extend(nodes)
+                else:
+                    later.extend(nodes)
                 reached.add(cell[0])
         if earlier and later and len(reached) > 1:
             yield max(reached), (tuple(earlier), tuple(later))

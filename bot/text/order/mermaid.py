@@ -69,7 +69,7 @@ def _read_edges(rows: Sequence[str]) -> Iterator[tuple[int, str, str]]:
     """Read the index of each edge's row, and the keys of its earlier and its later node."""
     for index, row in enumerate(rows):
         for statement in _NODE.sub(r"\1", row).partition("%%")[0].split(";"):
-            # Each edge adds its two ways to write a label, and its right end.
+            # The split gives three parts for each edge: its label in either notation, and the nodes to its right.
             parts = _EDGE.split(statement)
             for place in range(0, len(parts) - 1, 3):
                 label = parts[place + 1] or parts[place + 2] or ""

@@ -38,7 +38,7 @@ def read_order(document: Document, grammar: Grammar, outline: Outline) -> list[O
     if len(outline.entries) + most_mentions(document.source) < 2:
         return []
     found: dict[Pair, Ordering] = {}
-    # The entry of an item also knows if that is not found.
+    # Replace an item by its entry where it has one, since the entry also knows when the item cannot be found.
     positions: dict[Node, Node] = {
         entry.stands[0]: position
         for position, entry in enumerate(outline.entries)

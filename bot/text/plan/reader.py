@@ -101,7 +101,9 @@ class OutlineReader:
         drop_false_steps(self.entries)
         drop_false_goals(self.entries)
         work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]
-        if not work:  # a list of steps, in which such a line speaks of the issue
+        if (
+            not work
+        ):  # In a list of steps without items, a continuation line's dependency is the issue's own.
             self.found.aside = [one for one in self.found.aside if one not in self.stated]
         elif len(work) == len(lines):  # nothing but a list of items
             self.entries[:] = (replace(one, counts=Counts.EVERYWHERE) for one in work)
@@ -259,7 +261,8 @@ class OutlineReader:
         is_step = line.start in self.steps.work and not stands and not statement
         if box:
             is_work = self._is_fenced(line) or (not named and self._is_preparation(line))
-            counts = _BOXED.get(Topic.WORK if is_work else self.topics.current, Counts.EVERYWHERE)
+            topic = Topic.WORK if is_work else self.topics.current
+            counts = _BOXED.get(topic, Counts.EVERYWHERE)
             planned = True
             self.has_task_ids |= bool(TASK_ID.match(line.text))
         else:
@@ -418,7 +421,10 @@ class OutlineReader:
 
 def _standing(named: Sequence[Named], *, prose: bool = False) -> tuple[Mention, ...]:
     """The items that a line stands for: those with the role ``FIRST``, else ``APART``, else ``IN_PROSE``."""
-    for wanted in (Role.FIRST, Role.APART, *((Role.IN_PROSE,) if prose else ())):
+    preferred_roles = [Role.FIRST, Role.APART]
+    if prose:
+        preferred_roles.append(Role.IN_PROSE)
+    for wanted in preferred_roles:
         if found := _having(wanted, named):
             return found
     return ()

@@ -85,11 +85,11 @@ def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -
             for one, role in row_mentions
             if role is Role.REQUIRED and one.start in starts
         ]
-        awaited = [numbered[one] for one in after if one in numbered]
+        awaited = [numbered[number] for number in after if number in numbered]
         bare = (word for at in waits & rows[nth].keys() for word in _bare(rows[nth][at]))
         awaited += (labels[word] for word in bare if word in labels)
-        kept = tuple(one for one in row_mentions if one[0].start not in starts)
-        requires = (one for row in awaited for one in own[row])
+        kept = tuple((one, role) for one, role in row_mentions if one.start not in starts)
+        requires = (one for required_row in awaited for one in own[required_row])
         cells = rows[nth]
         unknown = {at: find_unknown_roles(cell, source, grammar) for at, cell in cells.items()}
         found.append(

@@ -53,7 +53,8 @@ class Topics:
             if found is Topic.CRITERIA and topic not in (Topic.WORK, Topic.EXCLUDED):
                 continue  # It names a group of criteria.
             weaker = topic is Topic.OTHER or (found is Topic.WORK and topic in _WEAKER_THAN_WORK)
-            found = found if weaker and level >= LABEL else topic
+            if not (weaker and level >= LABEL):
+                found = topic
         return found
 
     def count_plain_entry(self, *, sure: bool) -> Counts:

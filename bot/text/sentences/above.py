@@ -75,8 +75,11 @@ class Above:
         if not nested:
             self._child = line.depth if line.depth and named.opens and named.names else None
         context = self._over(named, source)
-        context = Over(None) if nested and context is None else context
-        return context if context is None or context.word or _is_in_list(line, source) else None
+        if nested and context is None:
+            context = Over(None)
+        if context is None or context.word or _is_in_list(line, source):
+            return context
+        return None
 
     def _below(self, heading: Line, source: str, *, named: bool) -> None:
         level = source.count("#", whole_row(source, heading.start)[0], heading.start)

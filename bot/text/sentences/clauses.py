@@ -110,7 +110,8 @@ def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
     for last in [*ends, len(words)]:
         asked = spelt[last : last + 1] == ["?"]
         continues = spelt[first - 1 : first] == [";"]
-        for at in [nth for nth in range(first, last) if spelt[nth] == ITEM]:
+        item_indices = [nth for nth in range(first, last) if spelt[nth] == ITEM]
+        for at in item_indices:
             begin = max(first, at - REACH)
             before = spelt[begin:at]
             rest = spelt[at + 1 : min(last, at + REACH)]

@@ -188,7 +188,9 @@ _SELF = THIS - {"it", "us", "i", "we"}
 
 _ANY_BEFORE = [(re.compile(pattern), word) for pattern, word in _BEFORE]
 _ANY_BEHIND = [(re.compile(pattern), word) for pattern, word in _BEHIND]
-_ANY_AROUND = [(re.compile(one), re.compile(then), word, sure) for one, then, word, sure in _AROUND]
+_ANY_AROUND = [
+    (re.compile(before), re.compile(after), word, sure) for before, after, word, sure in _AROUND
+]
 
 
 def stated(before: Sequence[str], behind: Sequence[str]) -> Meaning | None:

@@ -93,10 +93,12 @@ def named(line: Line, source: str, grammar: Grammar) -> Named:
         else:
             lists.append([one])
         reached = max(reached, one.end)
-    groups = [_group(part, line.text) for one in lists for part in _parted(one, line.text)]
+    parts = (part for member_list in lists for part in _parted(member_list, line.text))
+    groups = [_group(part, line.text) for part in parts]
     items = [Token(ITEM, one.begin, one.end, _naming(one, line, source)) for one in groups]
-    wanted = groups or line.block is Block.CELL
-    return Named(line, groups, tokens(line.text, items, line.breaks(source)) if wanted else ())
+    if not groups and line.block is not Block.CELL:
+        return Named(line, groups, ())
+    return Named(line, groups, tokens(line.text, items, line.breaks(source)))
 
 
 def _is_spoken(line: Line, source: str, grammar: Grammar) -> bool:

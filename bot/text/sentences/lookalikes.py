@@ -83,7 +83,9 @@ _STANDARDS = words(
     "SLIP SOC SP SSE SSL TLS UCS USB UTC UTF WCAG WIN WINDOWS X86"
 )
 """Before a hyphen or ``#`` and a number they name a standard or a version, not a ticket."""
-_WORDS = COMMON | {word for one in (*PHRASES, *LABELS, *default_words()) for word in one.split()}
+_WORDS = COMMON | {
+    word for phrase in (*PHRASES, *LABELS, *default_words()) for word in phrase.split()
+}
 
 
 def may_refer(source: str, grammar: Grammar) -> bool:
@@ -157,7 +159,9 @@ def _linked(line: Line, text: str) -> Iterator[Lookalike]:
 
 
 def _shaped(line: Line, text: str, source: str, grammar: Grammar) -> Iterator[Lookalike]:
-    for match in _SHAPES.finditer(text) if _HINT.search(text) else ():
+    if not _HINT.search(text):
+        return
+    for match in _SHAPES.finditer(text):
         begin, end = match.span()
         if match["url"]:
             url = match["url"].rstrip(TRAIL)

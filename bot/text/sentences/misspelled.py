@@ -19,11 +19,13 @@ def meant(written: str) -> RelationWord | None:
 @cache
 def _by_length() -> dict[tuple[str, int], list[str]]:
     """The phrases that words with this first letter and this length may mean."""
-    found = defaultdict[tuple[str, int], list[str]](list)
-    for known in (one for one in PHRASES if len(one) >= _SHORTEST):
-        for length in range(len(known) - 1, len(known) + 2):
-            found[known[0], length].append(known)
-    return found
+    index = defaultdict[tuple[str, int], list[str]](list)
+    for phrase in PHRASES:
+        if len(phrase) < _SHORTEST:
+            continue
+        for length in range(len(phrase) - 1, len(phrase) + 2):
+            index[phrase[0], length].append(phrase)
+    return index
 
 
 def _is_slip(known: str, written: str) -> bool:
@@ -32,7 +34,7 @@ def _is_slip(known: str, written: str) -> bool:
         return False
     pairs = zip(known, written, strict=False)
     at = next(
-        (nth for nth, (one, other) in enumerate(pairs) if one != other),
+        (index for index, (expected, actual) in enumerate(pairs) if expected != actual),
         min(len(known), len(written)),
     )
     one = known[at:]

@@ -32,8 +32,8 @@ _LONGEST_NOUN = 9
 _ONE_OF = frozenset(("one of", "un de", "une de", "un des", "une des"))
 _STRUCK = frozenset(("on ,", "on and", "by ,", "by and"))
 """What is left of ``depends on ~~#3~~, #4``."""
-_FIRST = frozenset(one.partition(" ")[0] for one in (*PHRASES, *LABELS, *default_words()))
-_LAST = frozenset(one.rpartition(" ")[2] for one in (*PHRASES, *LABELS, *default_words()))
+_FIRST = frozenset(phrase.partition(" ")[0] for phrase in (*PHRASES, *LABELS, *default_words()))
+_LAST = frozenset(phrase.rpartition(" ")[2] for phrase in (*PHRASES, *LABELS, *default_words()))
 """The last words of phrases."""
 _LEADS = _LAST | FILLERS | SOFT_ENDS | {")"}
 """Without one of these near the items, no phrase is about them."""
@@ -137,7 +137,9 @@ def _over_noun(before: Sequence[str]) -> Phrase | None:
     for end in range(len(before) - 1, max(0, len(before) - _LONGEST_NOUN - 1), -1):
         if before[end] in NOT or before[end] in (ITEM, "to", "merged", "see", "voir", "cf"):
             return None
-        for begin in range(max(0, end - LONGEST), end) if before[end - 1] in _LAST else ():
+        if before[end - 1] not in _LAST:
+            continue
+        for begin in range(max(0, end - LONGEST), end):
             phrase = " ".join(before[begin:end])
             word = PHRASES.get(phrase)
             if word and word.relation not in _NEEDS_NO_NOUN:
@@ -188,9 +190,7 @@ def _misspelt(before: Sequence[str]) -> Phrase | None:
     while end and before[end - 1] in POINTERS:
         end -= 1
     begin = end - len(clause_of(before[:end]))
-    word = (
-        meant(" ".join(before[begin:end]))
-        if 2 <= end - begin <= 4 and ITEM not in before[begin:]
-        else None
-    )
+    if not 2 <= end - begin <= 4 or ITEM in before[begin:]:
+        return None
+    word = meant(" ".join(before[begin:end]))
     return Phrase(begin, end, word) if word is not None else None

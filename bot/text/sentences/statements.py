@@ -78,15 +78,15 @@ def statements_of(
     text = named.line.text
     form = is_unticked(named, source)
     last: GroupStatement | None = None
-    reached = nth = 0
+    reached = 0
+    nth = 0
     for group, statement in zip(named.groups, stated(named.words, grammar), strict=True):
         while nth < len(trailers) and trailers[nth].end <= group.begin:
             nth += 1
         trailer = trailers[nth] if nth < len(trailers) else None
         remark = bool(reached) and _OPENED.match(text, reached, group.begin) is not None
-        found = GroupStatement(
-            None if form and statement is not None and not _holds_unticked(statement) else statement
-        )
+        is_void = form and statement is not None and not _holds_unticked(statement)
+        found = GroupStatement(None if is_void else statement)
         if over is not None and not reached:
             found = _in_entry(found, named, over, grammar)
         if not reached and (over is None or over.word is not None):
@@ -129,7 +129,7 @@ def _weakened(found: GroupStatement, over: Over | None) -> GroupStatement:
 
 def _in_entry(found: GroupStatement, named: Named, over: Over, grammar: Grammar) -> GroupStatement:
     """What the label above says of the first items of a line, unless its own words say something else."""
-    # What follows a sub-issue, as in "#3: implements this", leaves it one.
+    # A sub-issue stays a sub-issue whatever follows it, as in "#3: implements this".
     stated = None if over.word == PARTS and named.opens else found.stated
     if over.word is None or (stated is not None and stated.word != over.word):
         return found

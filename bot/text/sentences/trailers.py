@@ -131,7 +131,7 @@ def _bare(label: str) -> str:
 
 def _means(label: str, grammar: Grammar) -> RelationWord | None:
     if label.startswith(("blocked pr", "blocked issue")):
-        return None  # it names what waits
+        return None  # Such a label lists the items that wait, not the blockers.
     if label == "depends":
         return NEEDS  # only as a whole label, unlike "it depends:"
     return grammar.words.get(label) or PHRASES.get(label) or LABELS.get(label) or meant(label)
@@ -140,8 +140,9 @@ def _means(label: str, grammar: Grammar) -> RelationWord | None:
 def _masked(text: str, groups: Sequence[Group]) -> str:
     """``text`` with letters in place of its references, so that their punctuation ends no value."""
     letters = list(text)
-    for one in (one for group in groups for one in group.members):
-        letters[one.begin : one.end] = "x" * (one.end - one.begin)
+    for group in groups:
+        for member in group.members:
+            letters[member.begin : member.end] = "x" * (member.end - member.begin)
     return "".join(letters)
 
 
