@@ -94,7 +94,7 @@ class HttpGitHub:
         self._pool: httpx.AsyncClient | None = None
 
     async def __aenter__(self) -> Self:
-        # Shorter than the whole, so that a connection that failed is reported as such.
+        # This is shorter than the overall timeout, so that a failed connection is reported as such.
         brief = min(CONNECT_SECONDS, self._timeout / 2)
         pool = create_client(
             self._url,

@@ -156,7 +156,8 @@ class Pacer:
         """Count ``call`` as sent at ``now``; only after ``ready_at(call, now)`` returned ``now``."""
         account = self._account(call.installation)
         # A wall clock that is set back must not reorder the windows.
-        account.latest = at = Instant(max(now, account.latest))
+        at = Instant(max(now, account.latest))
+        account.latest = at
         account.points.spend(points(call), at)
         account.response_times.begin(call, at)
         if creates_content(call):
@@ -235,7 +236,8 @@ class Pacer:
         if account is None:
             limits = self._limits
             response_times = ResponseTimes(limits.minute)
-            if limits.shared and self._accounts:  # also with the calls that name no installation
+            # Calls that name no installation share the user's response times too.
+            if limits.shared and self._accounts:
                 response_times = next(iter(self._accounts.values())).response_times
             account = _Account(Window(limits.minute), Window(limits.hour), response_times)
             self._accounts[installation] = account

@@ -39,6 +39,7 @@ def read_standing(outcome: Outcome, target: IssueRef) -> bool:
 
 def read_related(outcome: Outcome) -> list[ItemRead]:
     """The items of one page; none if GitHub has no such relations. Raises Outage as :func:`read_standing`."""
-    listed = isinstance(outcome, Answer) and outcome.status == 200 and outcome.body
-    each = [Answer(200, body=one) for one in listed] if isinstance(listed, list) else [outcome]
-    return [item for one in each if (item := read_item(one)) is not None]
+    outcomes: list[Outcome] = [outcome]
+    if isinstance(outcome, Answer) and outcome.status == 200 and isinstance(outcome.body, list):
+        outcomes = [Answer(200, body=entry) for entry in outcome.body]
+    return [item for item in map(read_item, outcomes) if item is not None]

@@ -168,7 +168,7 @@ class AsUser:
             return self._lacks_sso(owner["login"])
         if not (isinstance(outcome, Answer) and isinstance(outcome.body, list)):
             return outcome
-        # by id: the accounts may have been read again meanwhile
+        # Owners are compared by id, since the accounts may have been read again meanwhile.
         served = [r for r in outcome.body if (self._home(r) or {}).get("id") == owner["id"]]
         return replace(outcome, body={"repositories": served})
 

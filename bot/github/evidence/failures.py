@@ -23,7 +23,7 @@ MOST_ANNOTATED = 20
 MOST_LOGS = 5
 
 
-# These shapes add the words to those of ``ci.py``, which have what decides about a result.
+# The shapes in ``ci.py`` have the fields that decide a result. These add the texts that explain it.
 
 
 class Annotation(ci.Annotation):
@@ -191,7 +191,8 @@ async def _add_logs(github: FeedbackReader, failures: Sequence[Failure]) -> list
     """Add the logs of the first jobs that ran. A matrix often fails alike, so each failed step comes first once."""
     first_jobs = dict[str | None, _Job]()
     other_jobs = list[_Job]()
-    for job in (failure.job for failure in failures if failure.job and failure.job.steps):
+    started_jobs = (failure.job for failure in failures if failure.job and failure.job.steps)
+    for job in started_jobs:
         if first_jobs.setdefault(job.failed_step, job) is not job:
             other_jobs.append(job)
     jobs = [*first_jobs.values(), *other_jobs]

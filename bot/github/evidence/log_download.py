@@ -78,7 +78,7 @@ async def download_log(link: str, api: httpx.URL) -> Answer | NoAnswer:
         return NoAnswer("the link to the log is not encrypted", sent=False)
     headers = {"user-agent": "ecos", "accept-encoding": "identity"}
     try:
-        # In a thread, since loading the authorities is slow.
+        # This runs in a thread, since loading the certificate authorities is slow.
         client = await asyncio.to_thread(
             create_client, url, headers=headers, timeout=SILENT_SECONDS
         )

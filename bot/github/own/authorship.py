@@ -112,7 +112,7 @@ class Authorship:
         seal = text.seal
         if journal is None or seal is None or text.by not in journal.users:
             return False
-        if holder is not None:  # a copy is younger; a transferred text keeps its time
+        if holder is not None:  # A copy is younger, but a transferred text keeps its time.
             return holder.created == text.created and holder.repo != text.posted.repo
         is_in_time = text.created <= seal.at + ARRIVES
         if any(seal.is_made_with(journal.key, place) for place in text.places):

@@ -44,7 +44,8 @@ class Lookout:
         self.unchecked: dict[str, Sighting] = {}
         self._checked: dict[str, Sighting] = {}
         self._identity: Identity | None = None
-        self._started = self._date = Instant(0)
+        self._started = Instant(0)
+        self._date = Instant(0)
         self._notify: Callable[[], None] = lambda: None
 
     def begin(self, identity: Identity, notify: Callable[[], None]) -> None:

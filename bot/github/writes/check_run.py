@@ -122,7 +122,8 @@ class CheckRun:
 async def check_run(task: Task) -> Result:
     """Write the check, unless an earlier attempt did."""
     run = _run(task)
-    for older in run.replaced() if run.cleared else ():
+    run_ids_to_clear = run.replaced() if run.cleared else ()
+    for older in run_ids_to_clear:
         output = {"title": run.title, "summary": run.cleared, "text": ""}
         cleared = await ask(task, _edit(task, older, {"output": output}))
         if isinstance(cleared, Later):
@@ -204,7 +205,7 @@ async def _write(task: Task) -> Success | Denied | Later:
     notes = [_annotation(one) for one in run.annotations]
     first = notes[:MOST_ANNOTATIONS]
     rest = notes[MOST_ANNOTATIONS:]
-    # the id says that the run is complete, so it comes with the last annotations
+    # The external id says that the run is complete, so it is sent with the last annotations.
     body |= {"head_sha": run.commit, "output": output | {"annotations": first}}
     body["external_id"] = "" if rest else run.digest()
     path = f"{repository_path(task)}/check-runs"

@@ -67,7 +67,7 @@ async def settle_comment(task: Task) -> Settlement:
     if not isinstance(removed, Removed):
         return failure(task, removed)
     if kept is None or task.anew or _says_so(task, kept):
-        # a comment that must be replaced is not edited: a refresh of its own does that
+        # A comment that must be replaced is not edited here. A separate refresh replaces it.
         return Settled(removed.count)
     written = await _write(task, kept, removed.count)
     if not isinstance(written, Performed):

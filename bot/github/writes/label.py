@@ -28,7 +28,9 @@ class Label:
 
 def stands(done: Done) -> bool | None:
     """Whether ecos's label is there after a receipt; ``None`` (as before) if a person had added it."""
-    return True if done.text is not None else None if done.already else False
+    if done.text is not None:
+        return True
+    return None if done.already else False
 
 
 async def write_label(task: Task) -> Result:
@@ -93,7 +95,7 @@ async def settle_label(task: Task) -> Settlement:
 
 
 async def _look(task: Task) -> Success | Denied | Later:
-    # The item itself, not the list of its labels: lists lag behind.
+    # Read the item itself and not the list of its labels, since lists lag behind.
     call = Call(task.installation, "GET", thread_path(task))
     return await ask(task, call, _read_labels)
 

@@ -42,7 +42,7 @@ async def restoration(task: Task) -> Result:
     if (wait := too_soon(task, seen.at)) is not None:
         return wait
     whole = with_sections_of(seen.body, task.restored)
-    # a person's words matter more than the section, which may be written again
+    # If both do not fit, keep the person's words: ecos can write its section again.
     body = whole if len(whole) <= BODY_LIMIT else task.restored
     written = await write_body(task, body)
     if not isinstance(written, Success):
