@@ -56,7 +56,8 @@ def _agent(name: str, entry: Entry, keys: FileKeys, others: Sequence[Agent]) -> 
     row = _row(entry, FIELDS, _SUCH_AS)
     listed = row["repositories"].rows("[gerivdb/WAZAA]") if "repositories" in row else ()
     repositories = tuple(keys.repository(one.text(), one) for one in listed)
-    if "repositories" in row and not repositories:  # with `as`, none would mean all
+    # For an agent with `as`, an empty list would mean all repositories.
+    if "repositories" in row and not repositories:
         raise row["repositories"].misplaced("is empty: list some, such as [gerivdb/WAZAA]")
     if "as" in row and "bot" in row:
         raise row["bot"].misplaced("an agent has either `as` or `bot`: remove one")

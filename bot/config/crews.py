@@ -164,7 +164,7 @@ def model_secrets(environment: Mapping[str, str]) -> set[str]:
     with suppress(Misconfigured):
         if os.path.isfile(path):  # noqa: PTH113 false for a key given as its path; and a pipe is read once
             keys.append(_key_in(key_file(KEY_FILE, path, "")))
-    with suppress(ValueError):  # an address that is none
+    with suppress(ValueError):  # The address may be malformed.
         keys.extend(Model(base_url=address).secrets())
     return {secret for key in keys for secret in Model(key=key).secrets()}
 

@@ -70,7 +70,7 @@ def read_dashboard(text: Mapping[str, str]) -> DashboardSettings | None:
     """``None`` without a port. Raises Misconfigured."""
     if text[OPEN] not in tuple(Open):
         raise Misconfigured(f"{OPEN} is {repeated(text[OPEN])}: give no, public or everything")
-    # Every visitor gets to see it, so it must not be a misplaced secret.
+    # Every visitor gets to see the client ID, so it must not be a misplaced secret.
     if not re.fullmatch(r"[A-Za-z0-9.]{0,30}", text[CLIENT_ID]):
         raise Misconfigured(
             f"{CLIENT_ID} is no client ID: copy it from the App's settings on GitHub"

@@ -41,7 +41,8 @@ def fault(error: yaml.YAMLError, text: str) -> tuple[int, str]:
     mark = error.problem_mark
     context = error.context_mark
     rows = _BREAK.split(text)
-    for nth in (mark.line, mark.line + 1):  # a value that begins with one ends in the next line
+    # A value that begins with a no-break space ends in the next line, so check the line before too.
+    for nth in (mark.line, mark.line + 1):
         if nth and _NO_BREAK.search(rows[nth - 1]):
             return nth, "there is a no-break space (U+00A0): type a plain one"
     here = mark.line + 1
@@ -73,7 +74,7 @@ def _unclosed(text: str, end: int) -> int | None:
             elif isinstance(token, yaml.FlowSequenceEndToken | yaml.FlowMappingEndToken) and lines:
                 lines.pop()
     except (yaml.YAMLError, ValueError, OverflowError):
-        pass  # the error that is explained, or chr() for an escape after it
+        pass  # This is the error that is being explained, or chr() failing for a later escape.
     return lines[0] if lines else None
 
 
@@ -140,7 +141,8 @@ class _Loader(yaml.SafeLoader):
             raise
 
     def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
-        event, before = self.peek_event(), self._repeated  # type: ignore[no-untyped-call]
+        event = self.peek_event()  # type: ignore[no-untyped-call]
+        before = self._repeated
         anchor = event.anchor
         line = event.start_mark.line + 1
         node = super().compose_node(parent, index)
@@ -173,7 +175,9 @@ class _Loader(yaml.SafeLoader):
     def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
         """Refuses duplicate keys, of which YAML silently takes the last."""
         seen = set()
-        for key, _ in node.value if isinstance(node, yaml.MappingNode) else ():  # or `!!map [x]`
+        # With a tag, as in `!!map [x]`, the node may be of another kind.
+        pairs = node.value if isinstance(node, yaml.MappingNode) else ()
+        for key, _ in pairs:
             line = key.start_mark.line + 1
             if not isinstance(key, yaml.ScalarNode):
                 raise _at(line, "a list or a mapping is no key: write a name")
@@ -334,5 +338,5 @@ def parse_document(text: str, source: str, *, whole: bool = False, is_prose: boo
 def _composed(loader: _Loader) -> yaml.Node | None:
     try:
         return loader.get_single_node()
-    except (ValueError, OverflowError):  # from chr(), for a number above those of characters
+    except (ValueError, OverflowError):  # chr() raises these for an escape beyond Unicode.
         raise _at(loader.line + 1, _NO_CHARACTER) from None

@@ -123,7 +123,7 @@ class FileKeys:
             for words, meaning in self.table["relation_words"].named("leans on: depends-on"):
                 with self.caught():
                     one = _relation_words(words, meaning)
-                    # a server's file that was accepted before stays valid
+                    # The server's file is exempt, so that one that was accepted before stays valid.
                     if self._kind is not FileKind.SERVER:
                         _check_new(one, meaning)
                     found.append(one)
@@ -152,7 +152,7 @@ class FileKeys:
                 )
             if written.value is not None:
                 name = written.text()
-                # a server's file that was accepted before stays valid
+                # The server's file is exempt, so that one that was accepted before stays valid.
                 if len(name) > LONGEST_LABEL and self._kind is not FileKind.SERVER:
                     raise written.mistake(f"GitHub takes at most {LONGEST_LABEL} characters")
                 return str(written.value)

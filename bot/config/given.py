@@ -35,7 +35,7 @@ def _path(value: str) -> str:
         if Path(value.strip()).exists():
             return value
         return str(Path(plain).expanduser()) if plain.startswith("~") else plain
-    except (OSError, ValueError, RuntimeError):  # no path, or a user without a home
+    except (OSError, ValueError, RuntimeError):  # It is not a path, or the user has no home folder.
         return value
 
 

@@ -71,14 +71,16 @@ def doubts(policy: Policy) -> Iterator[str]:
     owners = {owner.casefold() for owner in policy.owners}
     if not owners:
         yield "it lists no `owners`, so ecos serves the owner of the first installation alone: list them"
-    for ref in policy.masters if owners else ():
-        if ref.repo.owner.casefold() not in owners:
+    for ref in policy.masters:
+        if owners and ref.repo.owner.casefold() not in owners:
             yield f"master issue {ref} belongs to none of its owners: list {ref.repo.owner} there, too"
     topics = policy.selection.topics if policy.selection else ()
     for ref in policy.masters:
         if not selects(policy.selection, Candidate(ref.repo, topics=topics)):
             yield f"`select` leaves out the repository of master issue {ref}: change one of them"
-    for agent in policy.agents if owners else ():
+    if not owners:
+        return
+    for agent in policy.agents:
         for repo in agent.repositories:
             if repo.owner.casefold() not in owners:
                 yield f"{repo} of the agent {agent.name} belongs to none of its owners: list {repo.owner} there, too"

@@ -48,7 +48,7 @@ def with_saved(environment: Mapping[str, str]) -> Mapping[str, str]:
     given = {name: value for name, value in environment.items() if value.strip()}
     if KEY in given or KEY_PATH in given:
         saved = {name: value for name, value in saved.items() if name not in (KEY, KEY_PATH)}
-    # The file may have been copied with its folder: the ledger beside it is meant.
+    # The file may have been copied with its folder, so always use the ledger that is beside it.
     return {**environment, **saved, **given, "ECOS_DATA_DIR": str(folder)}
 
 

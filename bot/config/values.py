@@ -79,7 +79,7 @@ def _leads_somewhere(text: str) -> bool:
     try:
         parts = urlsplit(text)
         port = parts.port
-    except ValueError:  # a bracket that is not closed, or a port that is none
+    except ValueError:  # A bracket is not closed, or the port is invalid.
         return False
     plain = not (parts.query or parts.fragment or any(map(str.isspace, text)))
     return plain and parts.scheme in ("http", "https") and bool(parts.hostname) and port != 0
