@@ -88,7 +88,7 @@ def _worked(job: Job, model: Model, channel: Channel) -> Stopped:
             else:
                 crewai_runner.work(job.brief, tuple(done), client, stepped)
         except Exception as error:  # noqa: BLE001 CrewAI and providers raise errors of any type
-            if client.spent.calls:  # no step says what they really cost
+            if client.spent.calls:  # No finished step will report what these calls really cost.
                 client.book(client.spent)
             cause = client.failure or error
             fault = _fault(cause, of_call=client.failure is not None)

@@ -96,7 +96,7 @@ def finished(
         return Finished((), Engine.CREW, line, proposal=proposal)
     pairs = None if brief.text else outcome(done)
     if pairs is not None:
-        # With an empty first answer no reviewer has worked, and it is what a model that is too small says.
+        # An empty first answer gets no review and is typical of a model that is too small, so compare words.
         similar = alike(brief) if len(done) == 1 else ()
         if not similar:
             return Finished(pairs, Engine.CREW, line)

@@ -51,7 +51,9 @@ def _candidates(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
     texts |= {work: terms(work.title, work.body) for work in brief.work}
     index = Index(texts.items())
     for work in brief.work:
-        for line, score in () if work.id in named else index.search(texts[work]):
+        if work.id in named:
+            continue
+        for line, score in index.search(texts[work]):
             if score < THRESHOLD:
                 break
             if isinstance(line, TheoryFact) and not _other_version(line, work):

@@ -98,7 +98,7 @@ def _ask(model: Model, clock: Callable[[], int], request: Request) -> Answered:
     with ExitStack() as stack:
         if request.streaming is not Streaming.OFF:
             client = stack.enter_context(StreamingClient(request, clock))
-            # CrewAI's public way to change requests, an interceptor, would pass by the proxies.
+            # CrewAI's public way to change requests, an interceptor, would bypass the proxies.
             provider._client = provider._get_sync_client().with_options(http_client=client)  # noqa: SLF001
         messages = [dict(message) for message in question.messages]
         reply = provider.call(messages, list(question.tools) or None)
@@ -143,7 +143,7 @@ def _provider(model: Model, request: Request) -> Any:
         )
     except ImportError as error:
         if not isinstance(error.__cause__, ImportError | None):
-            raise  # CrewAI calls every error of a provider's constructor so
+            raise  # CrewAI wraps every error of a provider's constructor in an ImportError.
         prefix = model.name.partition("/")[0]
         extra = way.provider or ("bedrock" if prefix in ("aws", "bedrock") else "litellm")
         raise CallFailed(

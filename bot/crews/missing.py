@@ -34,7 +34,7 @@ def check_crewai(settings: CrewSettings | None) -> str | None:
             check=True,
         )
     except subprocess.TimeoutExpired:
-        return None  # a busy machine: the first crew will tell
+        return None  # The machine is busy. If CrewAI is missing, the first crew run will report it.
     except (OSError, subprocess.CalledProcessError):
         return explain_missing_crewai(settings.python)
     return None

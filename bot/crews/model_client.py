@@ -202,7 +202,7 @@ class ModelClient:
     def _makes_room(self, request: Request, answered: Answered, tokens: int) -> bool:
         """After an empty or cut answer: whether another request may get a whole one."""
         if answered.answer_tokens < request.answer_tokens and request.question.schema:
-            self._takes_schema = False  # some servers apply it to the thoughts
+            self._takes_schema = False  # Some servers apply the schema to the model's reasoning.
             return True
         self.reasons = True
         return self._request(request.question, tokens).answer_tokens > request.answer_tokens

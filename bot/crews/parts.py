@@ -17,7 +17,8 @@ def divided(
 ) -> list[Brief]:
     """What an agent is asked about, after the answer ``before``. One line with one piece of work is never divided."""
     if before is not None:
-        pairs = _inside(matched(before) if part is Part.REVIEW else judged(before)[1], brief)
+        pending_pairs = matched(before) if part is Part.REVIEW else judged(before)[1]
+        pairs = _inside(pending_pairs, brief)
         if not pairs:
             return []
         if part is Part.REVIEW and not fits(brief):

@@ -109,7 +109,7 @@ class Pipe:
                 while run in self._runs and not self.gone:
                     await self.heard(run)
         except Gone:
-            pass  # its runs are gone too
+            pass  # The supervisor's runs have ended with it.
         except TimeoutError:
             await self.close()
 

@@ -25,11 +25,14 @@ def excerpts(brief: Brief, lines: int) -> Iterator[Brief]:
         return
     theory = brief.theory[:lines]
     work = brief.work
-    wanted = [{*_WORD.findall(one.words)[:_FIRST]} for one in theory]
+    wanted = [{*_WORD.findall(line.words)[:_FIRST]} for line in theory]
     opening, *sections = _HEADING.split(brief.text)
-    rows = ((one, [{*_WORD.findall(row)} for row in one.splitlines()]) for one in sections)
-    kept = (one for one, its in rows if any(line <= row for line in wanted for row in its))
-    text = "".join((opening, *kept)) or brief.text
+    kept_sections = []
+    for section in sections:
+        row_word_sets = [{*_WORD.findall(row)} for row in section.splitlines()]
+        if any(line_words <= row_words for line_words in wanted for row_words in row_word_sets):
+            kept_sections.append(section)
+    text = "".join((opening, *kept_sections)) or brief.text
     while True:
         yield replace(brief, theory=theory, work=work, text=text)
         if len(text) <= SHORTEST and not work:

@@ -267,7 +267,7 @@ class _Split:
         description = self._describe_with_lookups(part, order, more)
         kind = self._choose_answer(part)
         hints: dict[str, Any] = {name: (hint, ...) for name, hint in _asked_for(kind).items()}
-        # Not output_pydantic, with which one wrong answer ends the run.
+        # CrewAI's output_pydantic is not used, since with it one wrong answer ends the run.
         schema = create_model(kind.__name__, **hints)
         text = self._run(part, description, (), response_model=schema, guardrail=guard)
         return read(text)
@@ -310,9 +310,11 @@ class _Split:
             issues=most, title=TITLE_LIMIT, reason=QUOTE_LIMIT
         )
         blocks = [task, _block(json_text(data))]
-        blocks += ["The maintainers' comments:", _block(self.comments)] if self.comments else []
+        if self.comments:
+            blocks += ["The maintainers' comments:", _block(self.comments)]
         blocks += self._describe_wish(part)
-        blocks += ["What the planner looked up:", _block("\n".join(results))] if results else []
+        if results:
+            blocks += ["What the planner looked up:", _block("\n".join(results))]
         blocks += [order, _block(json_text(more)) if more else ""]
         return "\n\n".join(filter(None, blocks))
 
