@@ -176,7 +176,8 @@ def main(
 
 
 def _run(arguments: list[str], terminal: Callable[[], "Terminal"]) -> int:
-    variable = "" if arguments else COMPLETING  # a shell asks without arguments
+    # A shell that asks for completions passes no arguments.
+    variable = "" if arguments else COMPLETING
     code = ecos.main(arguments, program_name(), variable, standalone_mode=False, obj=terminal)
     return code if isinstance(code, int) else FINE
 

@@ -55,7 +55,8 @@ def check_command(file: Path, kind: str | None, repository: str | None) -> int:
     found = remarks(file, meant, _home(repository))
     wrong = any(one.level == "error" for one in found)
     lines = [remark.text(file) for remark in found]
-    lines += [] if wrong else [f"{file}: no errors, read as {_ABOUT[meant]}"]
+    if not wrong:
+        lines.append(f"{file}: no errors, read as {_ABOUT[meant]}")
     show_result({"file": file, "kind": meant, "valid": not wrong, "remarks": found}, lines)
     return int(wrong)
 

@@ -37,10 +37,8 @@ def events_command(environment: Mapping[str, str], /, **options: Any) -> None:
 
     On another machine, set ECOS_URL and ECOS_TOKEN. docs/reference/events.md describes the events.
     """
-    types, names = (
-        [one.strip() for listed in options[name] for one in listed.split(",")]
-        for name in ("types", "names")
-    )
+    types = [name.strip() for listed in options["types"] for name in listed.split(",")]
+    names = [name.strip() for listed in options["names"] for name in listed.split(",")]
     form = options["form"] or ("cloudevents" if wants_json() else None)
     wanted = types_named(types)
     group = options["group"]

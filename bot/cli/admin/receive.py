@@ -174,7 +174,8 @@ def _asking(settings: Settings) -> Iterator[Ask]:
 def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
     state = found.state.branch()
     if settings.policy is not None:
-        state.policy, state.policy_hash = settings.policy, policy_hash(settings.policy)
+        state.policy = settings.policy
+        state.policy_hash = policy_hash(settings.policy)
     app = app_of(state) if isinstance(ask, OfflineGitHub) else state.app
     return DryRun(
         state=state,

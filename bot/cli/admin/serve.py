@@ -91,8 +91,9 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
         settings = replace(settings, group=file)
     for name, advice in misspelt(environment):
         log.warning(name, doubt=advice)
-    for doubt in doubts(settings.policy) if settings.policy else ():
-        log.warning("ECOS_ECOSYSTEM", doubt=doubt)
+    if settings.policy:
+        for doubt in doubts(settings.policy):
+            log.warning("ECOS_ECOSYSTEM", doubt=doubt)
     return settings
 
 

@@ -143,7 +143,8 @@ def _configuration(client: str, url: str) -> Edit:
     path, key, server = server_entry(client, url)
 
     def change(text: str) -> str:
-        text = text if _blanked(text).strip() else _appended(text, "{}")
+        if not _blanked(text).strip():
+            text = _appended(text, "{}")
         found = _parsed(text)
         servers = found.get(key)
         if client == "opencode" and isinstance(servers, dict) and "servers" in servers:
@@ -195,7 +196,12 @@ def _like(text: str, addition: str) -> str:
 
 
 def _appended(text: str, addition: str) -> str:
-    gap = "" if not text else "\n" if text.endswith(("\n", "\r")) else "\n\n"
+    if not text:
+        gap = ""
+    elif text.endswith(("\n", "\r")):
+        gap = "\n"
+    else:
+        gap = "\n\n"
     return text + _like(text, f"{gap}{addition}\n")
 
 
@@ -274,7 +280,12 @@ def _added(text: str, keys: tuple[str, ...], more: Any) -> str:
     if plain[at] != new[0]:
         raise ValueError(f'its "{keys[-1]}" does not begin with {new[0]}')
     rest = plain[at + 1 :]
-    end = f"\n{margin}" if rest[0] in "]}" else "" if rest.lstrip()[0] in "]}" else ","
+    if rest[0] in "]}":
+        end = f"\n{margin}"
+    elif rest.lstrip()[0] in "]}":
+        end = ""
+    else:
+        end = ","
     return text[: at + 1] + _like(text, indent(new[1:-2], margin) + end) + text[at + 1 :]
 
 

@@ -41,9 +41,9 @@ def server_entry(client: str, url: str) -> ServerEntry:
         "cline": (["cline_mcp_settings.json"], "mcpServers", started("${env:ECOS_TOKEN}", TIMEOUT)),
         "copilot": ([".vscode/mcp.json"], "servers", remote("${input:ecos-token}", type="http")),
         "cursor": ([".cursor/mcp.json"], "mcpServers", remote("${env:ECOS_TOKEN}")),
-        # It passes on a variable with TOKEN in its name only if that is listed.
+        # Gemini passes on a variable with TOKEN in its name only if the entry lists it.
         "gemini": ([".gemini/settings.json"], "mcpServers", started("$ECOS_TOKEN", TIMEOUT * 1000)),
-        # It rejects a project's file that refers to a variable. Its servers inherit all of them.
+        # Kilo rejects a project's file that refers to a variable. Its servers inherit all variables.
         "kilo": (_either("kilo", ".kilo/kilo"), "mcp", local()),
         "opencode": (
             _either(".opencode/opencode", "opencode"),

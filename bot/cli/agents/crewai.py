@@ -56,7 +56,8 @@ def _size(context: click.Context, parameter: click.Parameter, words: str) -> int
 
 def _weights(context: click.Context, parameter: click.Parameter, words: str | None) -> Weights:
     found: dict[str, float] = {}
-    for nth, part in enumerate(words.split(",") if words else ()):
+    parts = words.split(",") if words else []
+    for nth, part in enumerate(parts):
         name, _, number = map(str.strip, part.rpartition("="))
         name = name or dict(enumerate(WEIGHTS)).get(nth, "")
         if name not in WEIGHTS.keys() - found or not re.fullmatch(r"\d{0,3}\.\d+|\d{1,3}", number):
@@ -251,7 +252,9 @@ def _run(environment: Mapping[str, str], /, **given: Any) -> None:
     mode = chosen[0]
     source = click.get_current_context().get_parameter_source
     for other in MODES:
-        for option in other.options if other is not mode else ():
+        if other is mode:
+            continue
+        for option in other.options:
             if source(str(option.name)) is ParameterSource.COMMANDLINE:
                 raise click.UsageError(f"{option.opts[0]} goes with {other.flag}.")
     names = (str(one.name) for one in (*SHARED, *mode.options))

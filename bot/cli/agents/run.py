@@ -164,7 +164,7 @@ async def _parts(
     api = settings.github_api_url
     folder = folder_of(environment, options.folder)
     if not options.dry_run:
-        with suppress(OSError):  # taking a name in the folder reports it
+        with suppress(OSError):  # The error is reported when the runner reserves its name there.
             folder = folder.create()
     async with aclosing(bot), RunnerGitHub(api, auth) as github:
         pulls = Pulls(github, api, lambda: auth.token.value)
@@ -225,9 +225,8 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
     async with _parts(environment, options, profile) as parts:
         parts.check()
         if _has_agent_token(environment):
-            await parts.bot.call(
-                LIST, runs.List()
-            )  # a wrong address is an error now, not an outage
+            # Call the bot once, so that a wrong address is an error now and not an outage later.
+            await parts.bot.call(LIST, runs.List())
         else:
             await parts.bot.call(ENROLL, runs.Enroll(profile.name))
         with ExitStack() as stack:
@@ -284,7 +283,10 @@ async def _preview(environment: Mapping[str, str], options: Options, profile: Pr
         message = found.message
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()
-        jobs = [await _planned(parts, *one) for one in zip(found.jobs, found.contexts, strict=True)]
+        jobs = [
+            await _planned(parts, job, context)
+            for job, context in zip(found.jobs, found.contexts, strict=True)
+        ]
         lines = [line for job in jobs for line in _lines(job)]
         show_result({"jobs": jobs, "message": message}, filter(None, (*lines, message)))
         parts.check()

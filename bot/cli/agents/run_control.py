@@ -266,10 +266,11 @@ def logs_command(
 def _logged(folder: Folder, item: str) -> str:
     """Without the bot, which need not run."""
     name = re.sub(r"^https?://[^/]+/(.+)/issues/([0-9]+).*", r"\1#\2", bare(item).lower())
-    name, logged = f"#{name}" if name.isdigit() else name, folder.logged()
-    found = [
-        one for one in logged if f"/{one}".endswith(name if name.startswith("#") else f"/{name}")
-    ]
+    if name.isdigit():
+        name = f"#{name}"
+    logged = folder.logged()
+    suffix = name if name.startswith("#") else f"/{name}"
+    found = [one for one in logged if f"/{one}".endswith(suffix)]
     if len(found) > 1:
         raise UserMistake(f"{item} may be {' or '.join(found)}: name one")
     if not found:

@@ -62,7 +62,7 @@ _MEANINGS = {
 @click.option("--replicas", type=click.IntRange(1, 100), metavar="N", help="Copies, at least.")
 @click.option(
     "--sync-strategy",
-    type=click.Choice([one.value for one in Strategy]),
+    type=click.Choice([strategy.value for strategy in Strategy]),
     help="A Yjs document (the default), or through the log.",
 )
 @click.option("--join", is_flag=True, help="Take part, and read it.")
@@ -228,7 +228,8 @@ def _run(environment: Mapping[str, str], action: str, given: Given) -> JsonObjec
             environment, operations.NOTE, session=name, kind=action, text=read_text(given[action])
         )
     if action == "erase":
-        name = name if "yes" in given else _confirmed(environment, name, given["erase"])
+        if "yes" not in given:
+            name = _confirmed(environment, name, given["erase"])
         return call(environment, operations.ERASE, session=name, note=given["erase"])
     if "as-new" in given:
         return call(environment, operations.RESTORE, session=name, timestamp=time)
@@ -326,9 +327,9 @@ def shown(result: JsonObject, url: str) -> Iterator[str]:
     yield from _warnings(result)
     if result["tasks"]:
         yield "\nTasks"
-    width = max((len(one["by"]) for one in result["tasks"]), default=0)
-    for one in sorted(result["tasks"], key=lambda task: _BOARD.index(task["status"])):
-        yield f"  {one['id']}  {one['status']:<5}  {one['by']:<{width}}  > {one_line(one['text'])}"
+    width = max((len(task["by"]) for task in result["tasks"]), default=0)
+    for task in sorted(result["tasks"], key=lambda task: _BOARD.index(task["status"])):
+        yield f"  {task['id']}  {task['status']:<5}  {task['by']:<{width}}  > {one_line(task['text'])}"
     for name in filter(result.get, LISTS[1:]):
         yield f"\n{name.capitalize()}"
         for one in result[name]:

@@ -64,7 +64,7 @@ def _other(name: str) -> Operation[Any, Any] | None:
 
 
 def _show(environment: Mapping[str, str], tool: Operation[Any, Any], result: Result) -> None:
-    if tool is not claims.NEXT:  # whose message says it
+    if tool is not claims.NEXT:  # The message of `next` has this warning already.
         warn_if_stale(result.get("stale"))
     rows = result["ready"] if tool is claims.READY and _is_operator(environment) else []
     if on_terminal() and tool is claims.READY:

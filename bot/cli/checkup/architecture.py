@@ -193,9 +193,14 @@ def _group(files: _Files, roster: Roster | None, report: Mapping[str, Any]) -> G
     if roster and roster.seats:
         hosts = {name: host_and_port(one.address)[0] for name, one in roster.seats.items()}
     etcd = next((one.etcd for one in files.values() if isinstance(one, GroupFile)), None)
+    engine: str | None = None
+    if etcd:
+        engine = "etcd"
+    elif files:
+        engine = "raft"
     group = Group(
         {name: _machine(host.lower()) for name, host in hosts.items()},
-        "etcd" if etcd else "raft" if files else None,
+        engine,
         etcd.endpoints if etcd else (),
     )
     if "group" in report and hosts:

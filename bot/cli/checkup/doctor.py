@@ -117,14 +117,13 @@ def _findings(
     running = all(one.verdict is Status.OK for one in replica)
     way = polling.way_of(environment, report)
     asks = running and not report.get("polling", {}).get("unreachable")
-    yield from (
-        [fault]
-        if fault
-        else machine.settings(environment, running, keyless=keyless, unused=way.unused)
-    )
+    if fault:
+        yield fault
+    else:
+        yield from machine.settings(environment, running, keyless=keyless, unused=way.unused)
     ask = cache(partial(_ask, environment))
     app = None
-    with suppress(Outage, UserMistake):  # `_github` says why
+    with suppress(Outage, UserMistake):  # `_check_github` reports the reason.
         app = registered(ask, keyless=keyless) if asks and not way.token else None
     yield from dashboard(environment, app)
     state = None
@@ -150,15 +149,18 @@ def _findings(
         yield from _github(environment, ask, state, way, keyless)
     elif not running:
         yield from before_start(environment)
-        yield from polling.token_to_start(environment) if way.token and not fault else ()
+        if way.token and not fault:
+            yield from polling.token_to_start(environment)
     if keyless:
         there = "deliveries, webhook, installations, policy and crews"
         yield skip("executor", f"run `ecos doctor` there for {there}")
         return
     found = policy(state or State(), file, running=running, grouped=grouped, app=app)
     yield from _problems(found) if fault or state is None else found
-    yield from check_profiles(environment, state) if state else ()
-    yield from () if fault else crews(environment, state, wall_clock())
+    if state:
+        yield from check_profiles(environment, state)
+    if not fault:
+        yield from crews(environment, state, wall_clock())
 
 
 def _problems(found: Iterable[Finding]) -> Iterator[Finding]:

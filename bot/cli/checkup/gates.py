@@ -76,7 +76,8 @@ def _gate(ask: Ask, app: int | None, name: RepoName, installation: InstallationI
             f"{DEPENDENCIES!r} may come from any App: choose ecos as its source in the ruleset",
         )
     if others := ", ".join(str(one) for one in apps if one not in (app, None)):
-        ecos, source = (f"is {app}", "ecos") if app else ("has none", '"any source"')
+        ecos = f"is {app}" if app else "has none"
+        source = "ecos" if app else '"any source"'
         return warn(
             about,
             f"{DEPENDENCIES!r} must come from the App {others}, and ecos {ecos}, so no pull request can merge: "

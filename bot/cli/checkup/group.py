@@ -23,7 +23,12 @@ def group(report: Mapping[str, Any]) -> Iterator[Finding]:
     if "group" not in report:
         return
     status = from_plain(GroupStatus, report["group"])
-    yield (ok if status.healthy else warn if status.acting else wrong)("group", summary(status))
+    if status.healthy:
+        yield ok("group", summary(status))
+    elif status.acting:
+        yield warn("group", summary(status))
+    else:
+        yield wrong("group", summary(status))
     for row in status.members:
         if row.note and not row.lied:
             yield warn(f"group, {row.name}", f"{row.role}: {row.note}")

@@ -67,10 +67,10 @@ def policy(
 def check_privacy(state: State, history: Reading, file: str) -> Iterator[Finding]:
     """Warn of hidden links and of public trust under the policy in ``file``, or else the one in force."""
     written = None
-    with suppress(Misconfigured):  # `policy` reports that
+    with suppress(Misconfigured):  # `check_policy` reports an invalid file.
         written = read_policy(Path(file)) if file else None
     if written is not None and policy_hash(written) == state.policy_hash:
-        written = None  # the one in force has followed renames
+        written = None  # Use the policy in force, which has followed renamed repositories.
     for warning in list_privacy_warnings(state, history.text, written):
         yield warn("privacy", warning)
 

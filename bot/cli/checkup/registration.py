@@ -89,9 +89,11 @@ def registration(
     yield ok("GitHub", f"the App is {app.slug}, number {app.id}")
     yield clock(answer, at)
     yield from _permissions(app.permissions or {})
-    yield from () if polls else _events(app.events or ())
+    if not polls:
+        yield from _events(app.events or ())
     if not keyless:
-        yield from () if polls else _hook(ask(HOOK, None))
+        if not polls:
+            yield from _hook(ask(HOOK, None))
         yield from _installations(ask, owners, app, () if polls else app.events or ())
 
 
@@ -241,11 +243,9 @@ def clock(answer: GitHubAnswer, at: Instant, *, signs: bool = True) -> Finding:
             "clock",
             f"{words}: GitHub rejects ecos's signatures; set the clock, and keep it right with NTP",
         )
-    return (
-        warn("clock", f"{words}: keep it right with NTP")
-        if abs(off) * 1000 >= SKEW_NOTICED
-        else ok("clock", words)
-    )
+    if abs(off) * 1000 >= SKEW_NOTICED:
+        return warn("clock", f"{words}: keep it right with NTP")
+    return ok("clock", words)
 
 
 def answered(answer: GitHubAnswer) -> Any:

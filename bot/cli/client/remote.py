@@ -90,7 +90,7 @@ def request(
             LocalCaller(address(environment), given.deadline).call(operation, params)
         )
     except EcosError:
-        _refuse_replica(environment)  # which has no /rpc
+        _refuse_replica(environment)  # A PBFT replica has no /rpc, which would explain the error.
         raise
 
 

@@ -17,7 +17,7 @@ STOP_S = 15.0
 def supervised(descriptors: Sequence[int]) -> Shared:
     """Take the sockets and the token. From now on this process stops when its parent ends, however that happens."""
     try:
-        sockets = [socket.socket(fileno=one) for one in descriptors]
+        sockets = [socket.socket(fileno=descriptor) for descriptor in descriptors]
     except (OSError, ValueError):
         raise Misconfigured("--shared is for `ecos orchestrate`: leave it out") from None
     for one in sockets:

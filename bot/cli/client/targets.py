@@ -72,9 +72,8 @@ def of_checkout(host: str, folder: Path = Path()) -> Target:
 
 def _check_host(named: str, host: str, *, over_ssh: bool) -> None:
     """For ssh, a name without a dot is an alias. A server on this machine stands in for github.com."""
-    theirs, ours = (
-        _hostname(one).removeprefix("www.").removeprefix("ssh.") for one in (named, host)
-    )
+    theirs = _hostname(named).removeprefix("www.").removeprefix("ssh.")
+    ours = _hostname(host).removeprefix("www.").removeprefix("ssh.")
     if (
         theirs == ours
         or (over_ssh and "." not in theirs)

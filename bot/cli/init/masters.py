@@ -34,7 +34,8 @@ class Plans:
             (f"{place:>3}", plan["item"], f"{plan['done']} of {plan['total']} done", _title(plan))
             for place, plan in enumerate(self.listed[:LISTED], start=1)
         ]
-        yield from columns(rows) if rows else ()
+        if rows:
+            yield from columns(rows)
         if more := len(self.listed[LISTED:]):
             yield f"     and {more} more: `{program_name()} status` lists all"
 

@@ -166,9 +166,11 @@ def demo_command(**chosen: Any) -> int:
         )
     try:
         with asyncio.Runner(loop_factory=new_event_loop) as runner:
-            shows = plain and story.resolve() == story_path(SHOWCASE).resolve()
-            play = _show if shows else _run_agents if programme.has_runner else _give
-            return runner.run(play(programme))
+            if plain and story.resolve() == story_path(SHOWCASE).resolve():
+                return runner.run(_show(programme))
+            if programme.has_runner:
+                return runner.run(_run_agents(programme))
+            return runner.run(_give(programme))
     except UserMistake as mistake:
         raise wrong_story(programme.story, mistake) from mistake
 
@@ -264,7 +266,8 @@ async def _run_agents(programme: DemoOptions) -> int:
             plan, introduction = _choose_script(programme, lab)
             _tell(introduction)
             if not programme.once:
-                stack.enter_context(_announced(programme, folder, audience))()
+                mark_ready = stack.enter_context(_announced(programme, folder, audience))
+                mark_ready()
                 if not programme.is_night:
                     page = page_of(audience.world.store, lab.issue(PLAN), audience.box.url)
                     _tell(f"Look at  {page}")

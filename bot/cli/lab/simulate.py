@@ -71,9 +71,8 @@ def simulate_command(
     promise did not hold; the events that led to it are printed first.
     """
     quiet = structlog.make_filtering_bound_logger(logging.CRITICAL)
-    structlog.configure(
-        wrapper_class=quiet
-    )  # replicas log every failure, and here failures are intended
+    # Replicas log every failure, and here failures are intended.
+    structlog.configure(wrapper_class=quiet)
     seconds = round(minutes * 60)
     run: Simulation = (
         PbftRun(setup.drawn(seed, replicas, seconds), whole=trace)

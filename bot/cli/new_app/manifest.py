@@ -108,10 +108,9 @@ def sign_in_limit(owner: str, *, personal: bool) -> str:
     """Who can sign in with a private App. ``owner`` is empty if it is not known."""
     if not owner:
         return "outside collaborators cannot sign in to the dashboard"
-    who, others = (
-        (owner, "collaborators") if personal else (f"members of {owner}", "outside collaborators")
-    )
-    return f"only {who} can sign in to the dashboard, and {others} cannot"
+    allowed = owner if personal else f"members of {owner}"
+    others = "collaborators" if personal else "outside collaborators"
+    return f"only {allowed} can sign in to the dashboard, and {others} cannot"
 
 
 def api_at(address: str) -> str:
@@ -147,11 +146,9 @@ def why_public(owners: Iterable[str], org: str) -> str:
     named = ", ".join(served.values())
     if len(served) > 1:
         return f"ecos serves several accounts ({named})"
-    return (
-        f"it belongs to {org}, and ecos serves {named}"
-        if org and served.keys() - {org.casefold()}
-        else ""
-    )
+    if org and served.keys() - {org.casefold()}:
+        return f"it belongs to {org}, and ecos serves {named}"
+    return ""
 
 
 def _is_here(address: str) -> bool:

@@ -198,7 +198,11 @@ def _further(new: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
     policy = Path(text).absolute()
     policy = policy.relative_to(folder) if policy.is_relative_to(folder) else policy
     named = {"ECOS_ECOSYSTEM": str(policy)} if text else {}
-    polls = {POLL: "no" if new.hook else "yes"} if not new.hook or environment.get(POLL) else {}
+    polls: dict[str, str] = {}
+    if not new.hook:
+        polls[POLL] = "yes"
+    elif environment.get(POLL):
+        polls[POLL] = "no"
     return {"ECOS_GITHUB_API_URL": new.api, **named, **polls}
 
 
@@ -280,7 +284,8 @@ async def _paste(site: Site, line: str) -> None:
         if code:
             await site.returned(code, state)
         elif _CODE.fullmatch(line):
-            await site.take(line)  # who types here has started this set-up
+            # No state is checked: whoever types in this terminal has started the set-up.
+            await site.take(line)
         else:
             show("This is not the address of that page: it has `code=` in it.")
     except (UserMistake, Outage) as wrong:

@@ -76,7 +76,8 @@ class Site:
 
     async def take(self, code: str) -> RegisteredApp:
         """Get and store the App. Raises UserMistake, or Outage if the same code may be tried again."""
-        made = self.unstored = self.unstored or await exchange(self.new.api, code)
+        made = self.unstored or await exchange(self.new.api, code)
+        self.unstored = made
         self.keep(made)
         if not self.made.done():
             self.made.set_result(made)

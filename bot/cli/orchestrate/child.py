@@ -72,7 +72,8 @@ class Kept(ABC):
                     self.fault = self._last_line()
                     return
                 how = f"died of signal {-code}" if code < 0 else "stopped"
-                how += f" ({self._last_line()})" if code > 0 else ""
+                if code > 0:
+                    how += f" ({self._last_line()})"
             if time.monotonic() > began + STABLE_S:
                 pause = FIRST_PAUSE_S
             self._say(f"{self.name} {how}; restart in {pause:g} s")
@@ -105,7 +106,7 @@ class Kept(ABC):
         return process
 
     def _rotate(self) -> None:
-        with suppress(OSError):  # the next look tries again
+        with suppress(OSError):  # The next call tries again.
             if self._log.stat().st_size > LOG_BYTES:
                 shutil.copy(self._log, f"{self._log}.1")
                 os.truncate(self._log, 0)

@@ -75,7 +75,8 @@ def old_pbft(data: Path, algorithm: str | None) -> PbftFile | None:
         )
     paths = filter(Path.exists, map(local.files.file, local.names()))
     pbft = next((one for one in map(read_member_file, paths) if isinstance(one, PbftFile)), None)
-    if algorithm not in (None, used := "pbft" if pbft else "raft"):
+    used = "pbft" if pbft else "raft"
+    if algorithm not in (None, used):
         raise Misconfigured(
             f"the group in {data} has --consensus-algorithm {used}: keep that, "
             "or restore a backup (docs/machines.md#on-one-machine)"
@@ -106,7 +107,8 @@ def check_old(
     if not files:
         raise Misconfigured(f"{local.path} has no members: move it away, and restore a backup")
     etcd = next(iter(files.values())).etcd
-    if sync not in (None, used := "etcd" if etcd else "distributed"):
+    used = "etcd" if etcd else "distributed"
+    if sync not in (None, used):
         raise Misconfigured(
             f"the group in {data} has --state-sync {used}: keep that, or restore a backup (docs/machines.md)"
         )

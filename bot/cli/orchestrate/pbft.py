@@ -60,8 +60,9 @@ class PbftSupervisor(Supervisor):
         if size - len(failed) < quorum(size):
             raise Misconfigured(TOO_FEW)
         status = executor.status
-        for lie in status.lies if status else ():
-            self._say_once(lie, f"{lie.what}: that is a lie; `ecos doctor` shows the proof")
+        if status:
+            for lie in status.lies:
+                self._say_once(lie, f"{lie.what}: that is a lie; `ecos doctor` shows the proof")
         if status is None or status.acting:
             self._led_at = time.monotonic()
         if status and status.acting:

@@ -69,10 +69,8 @@ class Supervisor:
 
         def signalled() -> None:
             if not work.cancel():
-                for child in (
-                    *self._children.values(),
-                    *(one for one, _ in self._runners.values()),
-                ):
+                runners = [process for process, _ in self._runners.values()]
+                for child in (*self._children.values(), *runners):
                     child.kill()
 
         on_stop_signal(signalled)
@@ -84,7 +82,8 @@ class Supervisor:
         finally:
             # Runners give their claims back, which needs the group.
             await asyncio.gather(*(runner.stop() for runner, _ in self._runners.values()))
-            if writer := self._writer():  # first, since it needs a quorum to record its last writes
+            # The writer stops before the others, since it needs a quorum to record its last writes.
+            if writer := self._writer():
                 await writer.stop()
             await asyncio.gather(*(child.stop() for child in self._children.values()))
             self._say("stopped")
@@ -143,7 +142,8 @@ class Supervisor:
         return Child(name, self._environment, self._shared, self._say)
 
     def _start(self, name: str) -> None:
-        child = self._children[name] = self._child(name)
+        child = self._child(name)
+        self._children[name] = child
         self._keeping[name] = self._tasks.create_task(child.keep(self._client))
 
     def _start_runners(self) -> None:
@@ -235,7 +235,7 @@ class Supervisor:
 
     def _say(self, line: str) -> None:
         up = sum(child.up for child in self._children.values())
-        with suppress(OSError):  # the group goes on if nobody reads
+        with suppress(OSError):  # The group keeps running if the output is closed.
             show(f"{time.strftime('%H:%M:%S')}  {up}/{len(self._children)} up  {line}")
 
 

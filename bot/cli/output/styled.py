@@ -77,9 +77,10 @@ def print_table(
         fixed = name == "item" or widest <= _SHORT
         least += _GAP + (widest if fixed else _NARROWEST)
         table.add_column(name.upper(), no_wrap=fixed, overflow="fold")
-        for one in column if name == _CUT or not wrap else ():
-            one.no_wrap = True
-            one.overflow = "ellipsis"
+        if name == _CUT or not wrap:
+            for one in column:
+                one.no_wrap = True
+                one.overflow = "ellipsis"
     for row in zip(*columns.values(), strict=True):
         table.add_row(*row)
     out = console()

@@ -78,7 +78,8 @@ def _command(row: CommandSpec[Any]) -> click.Command:
             *(_ITEM_AND_STOP.sub(r"\1", word) if has_items else word for word in words),
         )
         act = docs if row.name in ("docs", "split") else send
-        code = exit_code((act if row.acting else _answer)(environment, line), _show_answer)
+        execute = act if row.acting else _answer
+        code = exit_code(execute(environment, line), _show_answer)
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(LOST_ITEM, err=True)
         return code

@@ -105,7 +105,8 @@ def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str 
     if if_empty and isinstance(report[0], CrewReported) and report[0].fault is CrewFault.EMPTY:
         return {**reply, "ok": True, "message": if_empty}
     replied = (act for act in report[1].actions if isinstance(act, action.Reply))
-    if not (messages := tuple(message for act in replied for message in act.messages)):
+    messages = tuple(message for act in replied for message in act.messages)
+    if not messages:
         why = f"`ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."
         return {**reply, "ok": False, "message": f"Nothing is proposed: {why}"}
     with opened(environment) as ledger:

@@ -63,7 +63,7 @@ def _read_local(argument: str, repository: str | None, host: str) -> FileNamed:
         ) from None
     except NotText as error:
         raise FileRefused(argument, Reason.NO_TEXT, str(error)) from None
-    # A folder may give the plan its title, but the home folder has the user's login.
+    # The folder's name may become the plan's title, so leave out the home folder: its name is the user's login.
     folder = "" if file.parent == Path.home().resolve() else file.parent.name
     plan = build_plan_text(Path(folder, file.name).as_posix(), content)
     home, path = _locate_in_checkout(file, host)

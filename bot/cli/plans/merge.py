@@ -116,7 +116,8 @@ def _follow(environment: Mapping[str, str], item: str) -> MergeList:
     printed = set[str]()
     while True:
         progress = as_operator(environment, LIST, ListMerge(item, only_request=True))
-        for line in (f"{row.item} {row.note}" for row in progress.request):
+        for row in progress.request:
+            line = f"{row.item} {row.note}"
             if line not in printed:
                 printed.add(line)
                 show(line, err=wants_json())

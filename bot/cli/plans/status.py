@@ -125,7 +125,7 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
         yield f"  waits       {wait}", True
     for cycle in now.circles:
         path = " → ".join(map(Sentences(found.audience()).item, cycle.path))
-        label = "cycle " if on_terminal() else "circle"  # which scripts may look for
+        label = "cycle " if on_terminal() else "circle"  # Scripts may look for the word "circle".
         yield f"  {label}      {path} ({cycle.relation.value})", True
     outbox = ", ".join(f"{number} {kind}" for kind, number in now.outbox)
     yield f"  to be done  {outbox or 'nothing'}", False

@@ -109,10 +109,9 @@ class ThreadReader:
         """The item and its comments, those of bots excepted; ``None`` if GitHub does not show it."""
         ref = IssueRef(home.name, number)
         found = reader.read_item(self._ask(reader.item_call(_installation(home), ref)))
-        if found is None or (found.repository.folded(), found.number) != (
-            home.name.folded(),
-            number,
-        ):
+        if found is None:
+            return None
+        if (found.repository.folded(), found.number) != (home.name.folded(), number):
             return None
         item = self._item(home, found)
         if item.kind is ItemKind.ISSUE:
@@ -137,7 +136,8 @@ class ThreadReader:
             if one not in read and known is not None and known.installation is not None:
                 read.add(one)
                 self.thread(known.snapshot, one.number)
-                due += () if is_done(one, self.rehearsal.state) else self._onward(one)
+                if not is_done(one, self.rehearsal.state):
+                    due.extend(self._onward(one))
 
     def _naming(self, item: IssueId) -> None:
         """Read the open items that name ``item`` on its timeline: they may say that it needs them."""
@@ -149,7 +149,8 @@ class ThreadReader:
         except NotOffered:
             return
         ours = (one for one in naming if name_lookup.is_ours(one.repository, home, state))
-        for found in [one for one in ours if one.state is ItemState.OPEN][:MOST_THREADS]:
+        open_references = [one for one in ours if one.state is ItemState.OPEN]
+        for found in open_references[:MOST_THREADS]:
             if (there := self.repository(found.repository)) is not None:
                 self.thread(there, found.number)
 

@@ -100,7 +100,8 @@ def _earlier_beats(causes: Iterable[tuple[str, Received | None]]) -> set[str]:
         for cause, received in causes
         if received and isinstance(received.inbound, BeatCalled)
     ]
-    return {cause for _, cause in beats} - {*dict(beats).values()}
+    latest_by_attempt = dict(beats)
+    return {cause for _, cause in beats} - {*latest_by_attempt.values()}
 
 
 def _touches(item: IssueId, decided: Decided, say: Sentences) -> list[str]:

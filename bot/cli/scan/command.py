@@ -117,9 +117,8 @@ def _open_bot(
     )
     with ExitStack() as stack:
         bot = None
-        with suppress(
-            Misconfigured, Outage
-        ):  # A scan needs no bot, and this one may never have run.
+        # A scan needs no bot, and this one may never have run.
+        with suppress(Misconfigured, Outage):
             if installation and not is_scanned({"ECOS_DATA_DIR": str(installation)}):
                 bot = stack.enter_context(reader.opened(installation))
         yield bot if bot and app_of(bot.state).host == app_of(session.state).host else None
@@ -137,10 +136,11 @@ def _show(session: Session, found: Opened, reader: Reader, environment: Mapping[
         show_result({**report.everything(), **data, "roll_ups": roll_ups})
     elif session.repos:
         show_screen(data)
-    for nth, plan in enumerate(() if as_json else roll_ups):
-        if nth or session.repos:
-            show("")
-        show_roll_up(plan)
+    if not as_json:
+        for nth, plan in enumerate(roll_ups):
+            if nth or session.repos:
+                show("")
+            show_roll_up(plan)
     for note in _notes(data, session):
         show_note(note, err=as_json)
     if not as_json:

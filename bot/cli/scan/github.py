@@ -56,7 +56,7 @@ class ReadOnly:
         if call.method != "GET":
             raise BrokenInvariant(f"a scan was about to {call.method} {call.path}")
         if not self.source and "/collaborators" in call.path:
-            return Answer(403)  # GitHub tells no stranger
+            return Answer(403)  # GitHub never shows collaborators to an anonymous client.
         async with self._room:
             try:
                 answer = await self._answered(call)
@@ -112,7 +112,8 @@ class ReadOnly:
             raise RateLimited(
                 f"GitHub's rate limit without a token is used up: {SIGN_IN}, or {again}"
             )
-        if now >= self.resume:  # once for the requests that were under way together
+        # Halve the budget only once for requests that were under way together.
+        if now >= self.resume:
             self._most_time = max(LONGEST_RESPONSE, self._most_time // 2)
         self.resume = max(self.resume, until)
 

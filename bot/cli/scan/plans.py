@@ -53,7 +53,7 @@ class PlanReader:
         self._found: dict[IssueId, ItemRead] = {}
         self._asked: set[IssueId] = set()
         self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
-        # Two items may have the same neighbours; one at a time, each text is logged once.
+        # Two items may have the same neighbours. This lock ensures that each text is logged only once.
         self._logging = asyncio.Lock()
         self._answers: dict[tuple[object, ...], Outcome] = {}
         self._send = scanner.github
@@ -134,7 +134,7 @@ class PlanReader:
             await deleted_comments(work, found, comments)
             for repo, theirs in [*self._entries.items()]:
                 await theirs.bodies(one.number for one in near if one.repo == repo)
-        # The timeline does not say that it was a comment which named it.
+        # The timeline does not say whether a reference came from a comment, so read the comments where no body explains it.
         others = self._among(IssueRef(one.repository, one.number) for one in naming)
         unexplained = others - _related(item, work.state)
         await work.way.run_all(*(partial(self._comments, one) for one in unexplained))
@@ -164,15 +164,18 @@ class PlanReader:
         grammar = name_lookup.grammar_of(scanner.state, scanner.around.app, home)
         wanted: list[Mention] = []
         for text in texts:
-            with suppress(Exception):  # the decision about this text parks it
+            with suppress(
+                Exception
+            ):  # A text that cannot be parsed is parked by the decision about it.
                 found = reading_of(text, grammar, plan=plan)
                 wanted += (
                     one.mention
                     for one in found.claims
                     if plain or one.keyword or one.relation != Relation.RELATES
                 )
-                for entry in found.outline.entries if found.outline else ():
-                    wanted += (*entry.stands, *entry.requires)
+                if found.outline:
+                    for entry in found.outline.entries:
+                        wanted += (*entry.stands, *entry.requires)
         refs = (name_lookup.resolve(one, home, scanner.state) for one in wanted)
         return [*dict.fromkeys(filter(None, refs))]
 

@@ -90,7 +90,7 @@ class _Ending:
             return await self._github.send(call)
         except Interrupted as failure:
             self._context().broke(failure)
-            return await asyncio.Future()  # it is cancelled
+            return await asyncio.Future()  # Wait until the ending replica cancels this task.
 
 
 def check_folder(folder: Path) -> None:
@@ -128,7 +128,8 @@ async def scanning(
         around = GatherDependencies(
             lambda: context.state, salt, host, AppSeen("ecos", SCANNER, host)
         )
-        shell = Shell(context, deciding := _Deciding(context, around), logs=False)
+        deciding = _Deciding(context, around)
+        shell = Shell(context, deciding, logs=False)
         shell.lead(await log.claim(), await log.barrier())
         following = asyncio.create_task(shell.run(state.applied))
         try:

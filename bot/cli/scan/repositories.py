@@ -85,7 +85,8 @@ class Repositories:
 
     async def _of_owner(self, owner: str, pages: int | None) -> list[Found]:
         if owner.casefold() not in self._owners:
-            found = self._owners[owner.casefold()] = await self._listed(owner, pages)
+            found = await self._listed(owner, pages)
+            self._owners[owner.casefold()] = found
             self._named |= {one.snapshot.name.folded(): one for one in found}
         return self._owners[owner.casefold()]
 

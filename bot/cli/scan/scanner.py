@@ -99,9 +99,9 @@ class Scanner:
             names = {name.casefold() for text in texts for name in _SHORT_NAME.findall(text)}
             aliases = (one for one in all_aliases(self.state) if one.alias.casefold() in names)
             names |= {one.repo.name.casefold() for one in aliases}
-            for one in unknown:
-                if one.name.name.casefold() in names:
-                    await self.say(RepositoryNamed(IssueId(one.id, 0), one))
+            for snapshot in unknown:
+                if snapshot.name.name.casefold() in names:
+                    await self.say(RepositoryNamed(IssueId(snapshot.id, 0), snapshot))
 
     async def say(self, inbound: Inbound) -> None:
         cause = f"scan:{salt().hex()}"
@@ -180,7 +180,8 @@ class Scanner:
             return
         name = work.home.snapshot.name
         shared = (FileKind.OWNER,) if name.name.casefold() == OWNERS_HOME else ()
-        for place in (FilePlace(repo, kind) for kind in (*shared, FileKind.REPOSITORY)):
+        for kind in (*shared, FileKind.REPOSITORY):
+            place = FilePlace(repo, kind)
             try:
                 data = read_contents(await self.send(contents_call(work.access, name, place.path)))
             except NotOffered:
@@ -240,7 +241,8 @@ class Scanner:
     async def _shown(self, repo: RepoId) -> bool:
         """Whether GitHub still shows ``repo``; else its items stay as they were. A new name is logged."""
         known = self.state.repositories[repo]
-        found = await self.repositories.named(former := known.snapshot.name)
+        former = known.snapshot.name
+        found = await self.repositories.named(former)
         if found is None or found.snapshot.id != repo:
             return False
         if found.snapshot.name != former:

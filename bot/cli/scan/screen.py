@@ -119,7 +119,9 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
     out.print(Text.assemble(_progress(plan), "\n"))
     keys = _TABLE if whole else _TABLE[: _TABLE.index("done")]
     groups = [[_row(one, ticked=key == "done") for one in work[key]] for key in keys]
-    if rows := _fitting(groups, sum(map(len, groups)) if whole else max(10, out.height - 9)):
+    max_rows = sum(map(len, groups)) if whole else max(10, out.height - 9)
+    rows = _fitting(groups, max_rows)
+    if rows:
         print_table(("status", "item", "title", "why"), rows, wrap=whole)
     if plan["indirect"]:
         out.print(
@@ -257,7 +259,8 @@ def _progress(plan: Data) -> Text:
         parts.append(f"criteria: {plan['criteria_met']} of {plan['criteria']}")
     if plan["activity"] == Liveness.DORMANT:
         parts.append("dormant")
-    parts += [] if plan["state"] == "open" else [plan["state"]]
+    if plan["state"] != "open":
+        parts.append(plan["state"])
     return _bar(plan, " · ".join(parts))
 
 

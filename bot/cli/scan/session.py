@@ -74,7 +74,8 @@ class Session:
                     summary = (
                         f"{len(context.state.items):,} items, {self.github.requests:,} requests"
                     )
-                    many = len(self.repos) > REPOSITORIES  # fewer all end at about the same time
+                    # Fewer repositories all end at about the same time, so a total would say little.
+                    many = len(self.repos) > REPOSITORIES
                     shown(summary, scanner.steps, 2 * len(self.repos) if many else None)
                 (replica if replica.done() else reading).result()
             except Interrupted as failure:

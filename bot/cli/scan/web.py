@@ -69,7 +69,8 @@ async def serve(found: Opened, port: int, path: str) -> None:
         *review.PAGES,
         *search.PAGES,
         *related.PAGES,
-        *(replace(one, menu=None) for one in (agents.PAGES[0], *runs.PAGES)),  # others link to them
+        # These get no menu entry, and are served only because other pages link to them.
+        *(replace(one, menu=None) for one in (agents.PAGES[0], *runs.PAGES)),
     )
     server = Server(dashboard)
     with listen(LOOPBACK, port, PORT) as listening:

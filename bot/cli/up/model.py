@@ -60,12 +60,9 @@ def decide_on_code(
     """
     address = model["ECOS_LLM_BASE_URL"]
     if environment.get(READS_CODE, "").strip().casefold() == "false":
-        return (
-            {},
-            f"The model gets no code or comments, since {READS_CODE} is false."
-            if address
-            else None,
-        )
+        if not address:
+            return {}, None
+        return {}, f"The model gets no code or comments, since {READS_CODE} is false."
     if not address:
         return {READS_CODE: ""}, None  # a later model must not inherit it
     return {READS_CODE: "true"}, (

@@ -41,8 +41,10 @@ def prepare(
         if may_ask and is_first_time and not terminal.settings().get("ECOS_LLM"):
             _save_model(terminal, _ask_for_model(terminal.settings()))
         _save(terminal, {AGENT: name})
+    elif options.yes:
+        name = NONE
     else:
-        name = NONE if options.yes else texts_of(terminal.settings())[AGENT] or NONE
+        name = texts_of(terminal.settings())[AGENT] or NONE
     return None if name == NONE else name
 
 

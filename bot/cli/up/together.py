@@ -70,10 +70,10 @@ def _format_sign_in(replica: Running) -> str:
 
 
 async def _check_model(terminal: Terminal, settings: Settings) -> None:
-    if settings.crews and (
-        fault := await find_model_fault(settings.crews.model, terminal.settings())
-    ):
-        tell(terminal.redaction(fault))
+    if settings.crews:
+        fault = await find_model_fault(settings.crews.model, terminal.settings())
+        if fault:
+            tell(terminal.redaction(fault))
     if missing := await asyncio.to_thread(check_crewai, settings.crews):
         tell(missing)
 
