@@ -115,8 +115,9 @@ async def decided(parts: Parts, inbound: FeatureInbound, *texts: Text) -> Sequen
 
 async def _submit(viewer: Viewer, request: Request, inbound: FeatureInbound, *texts: Text) -> None:
     """Raises UserMistake if the decision refuses it."""
-    refusals = tuple(one for one in await decided(request.parts, inbound, *texts) if one.failed)
-    kinds = {one.kind for one in refusals if isinstance(one, MistakeNoted)}
+    answers = await decided(request.parts, inbound, *texts)
+    refusals = tuple(answer for answer in answers if answer.failed)
+    kinds = {refusal.kind for refusal in refusals if isinstance(refusal, MistakeNoted)}
     if MistakeKind.NOT_PERMITTED in kinds:
         raise Forbidden(_NO_RIGHT)
     if kinds.intersection(_OUTDATED):

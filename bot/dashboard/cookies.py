@@ -74,7 +74,9 @@ class Cookies:
 
     def visit(self, request: Request) -> Visit | None:
         found = self.read(request, "local") or self.read(request, "user")
-        return Visit(Actor(*found[1:]), found[0]) if found and found[0] not in self._ended else None
+        if not found or found[0] in self._ended:
+            return None
+        return Visit(Actor(*found[1:]), found[0])
 
     def csrf(self, visit: str) -> str:
         return self.sign("csrf", visit)

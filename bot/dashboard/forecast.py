@@ -190,7 +190,8 @@ def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> Histo
     """Each of ``pieces`` begins with its first item, and ends with its last."""
     state = audience.state
     work = audience.work
-    opened, finished, dropped, kept = lists = [list[int]() for _ in History._fields]
+    lists = [list[int]() for _ in History._fields]
+    opened, finished, dropped, kept = lists
     for items in pieces:
         began = FOREVER
         ended = Instant(0)
@@ -227,8 +228,10 @@ def _waits(left: set[IssueId], audience: Audience) -> Waits:
 def _longest_chain(waits: Waits) -> int:
     """An item can end together with its last part. Raises CycleError."""
     lengths: dict[IssueId, int] = {}
-    for one in TopologicalSorter({one: on for one, on in waits.items() if on}).static_order():
-        lengths[one] = max((lengths[on] + blocks for on, blocks in waits[one].items()), default=1)
+    waiting = {item: awaited for item, awaited in waits.items() if awaited}
+    for item in TopologicalSorter(waiting).static_order():
+        candidates = (lengths[other] + is_blocker for other, is_blocker in waits[item].items())
+        lengths[item] = max(candidates, default=1)
     return max(lengths.values(), default=1)
 
 

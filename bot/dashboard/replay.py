@@ -65,7 +65,9 @@ def only(state: State, items: Collection[IssueId]) -> State:
         (one, tuple(link for link in state.links_at(one) if other_end(link, one) in items))
         for one in items
     )
-    part.links = Map({one: state.links[one] for links in part.links_of.values() for one in links})
+    part.links = Map(
+        {link: state.links[link] for links in part.links_of.values() for link in links}
+    )
     for table in (*TABLES, TRACKED, RUNS):
         rows = table.of(state)
         kept = Map({one: rows[one] for one in items if one in rows})

@@ -64,7 +64,8 @@ def seen_by(
     seen.moved = _Rows(state.moved, lambda one: {one.repo, state.moved.get(one, one).repo} <= repos)
     seen.statements = _Rows(state.statements, lambda origin: origin.item.repo in repos)
     seen.own = _Rows(state.own, lambda key: key[0].repo in repos)
-    seen.links, seen.away = _Rows(state.links, both), _Rows(state.away, both)
+    seen.links = _Rows(state.links, both)
+    seen.away = _Rows(state.away, both)
     seen.links_of = _LinksOf(state.links_of, both)
     seen.tables = Map(
         {table.name: _of_feature(table, state, repos) for table in FEATURE_TABLES.rows}
@@ -135,7 +136,7 @@ class _Values(ValuesView[Value]):
 class _LinksOf(_Rows[IssueId, tuple[Link, ...]]):
     """The links at each item that are ``shown``; an item without any has no row."""
 
-    __slots__ = ("_shown",)
+    __slots__ = ("_is_visible",)
 
     def __init__(
         self, whole: Mapping[IssueId, tuple[Link, ...]], shown: Callable[[Link], bool]

@@ -197,7 +197,9 @@ class Dashboard:
 
     def _route(self, path: str) -> tuple[Page, dict[str, Any]]:
         path = "/" if path == "/index.json" else path.removesuffix(".json")
-        for page in self.pages if len(path) <= LONGEST_PATH else ():
+        if len(path) > LONGEST_PATH:
+            raise NotFound
+        for page in self.pages:
             pattern, _, types = compile_path(page.path)
             if found := pattern.fullmatch(path):
                 return page, {name: one.convert(found[name]) for name, one in types.items()}

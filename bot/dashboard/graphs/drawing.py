@@ -64,7 +64,9 @@ def drawing(edges: Edges[Node], describe: Callable[[Node], Data], size: Size = C
 
 def item_texts(item: Data) -> Data:
     """A node's ``label`` and ``lines``. The number is never cut."""
-    name, title, number = item["name"], item["title"], f"#{item['number']}"
+    name = item["name"]
+    title = item["title"]
+    number = f"#{item['number']}"
     short = _fitted(name.removesuffix(number), NAME - len(number)) + number
     return {"label": _NOT_XML.sub(" ", f"{name} {title}"), "lines": [short, _fitted(title, TITLE)]}
 

@@ -103,7 +103,8 @@ def _part(nodes: Sequence[int], edges: Sequence[Edge], spacing: int) -> Part:
         a = nodes[chain[0]]
         b = nodes[chain[-1]]
         route = [at[one] for one in chain]
-        routes[a, b], routes[b, a] = route, route[::-1]
+        routes[a, b] = route
+        routes[b, a] = route[::-1]
     return Part({node: at[number[node]] for node in nodes}, {edge: routes[edge] for edge in edges})
 
 

@@ -67,7 +67,8 @@ def _shown(text: str, purpose: Purpose, pages: str) -> Data:
             "dependencies": [],
             "ending": "",
         }
-    read, introduction = comment.read(text), re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
+    read = comment.read(text)
+    introduction = re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
     needs = inherit_needs({issue.key: issue.needs for issue in read.issues}, read.unticked_needs)
     return {
         "html": as_html(re.sub(r"\A#.*", "", introduction), pages),

@@ -199,9 +199,8 @@ async def _of_plan(
         plan = Plan(item, seen, today.audience.state.policy.language)
         known = item in plan.audience.state.items
         head = {"item": today.item(item), "path": plan.path, "as_of": iso(at), "known": known}
-        return (
-            head | make(plan, iso(at)) | {"erased": False}
-        )  # kept for programs: counts need no texts
+        # The released field "erased" stays for programs. It is always false, since counts need no texts.
+        return head | make(plan, iso(at)) | {"erased": False}
 
     usual = isinstance(name, _Choice) and not (name.filters or name.under or name.page > 1 or at)
     kind = "master" if usual else "lists and history"

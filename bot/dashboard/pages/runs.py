@@ -67,9 +67,12 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
     at_work = run.is_running
     workable = is_workable(item, state)
     total = run.total + Use(time=last.time, cost=last.cost or 0) if last and at_work else run.total
-    how = "stopping" if at_work else "stopped"
-    if need is not Need.STOPPED or not workable:
-        how = "running" if at_work else "asking" if open_question(item, state) else "ended"
+    if need is Need.STOPPED and workable:
+        how = "stopping" if at_work else "stopped"
+    elif at_work:
+        how = "running"
+    else:
+        how = "asking" if open_question(item, state) else "ended"
     return {
         "item": viewer.item(item),
         "target": target(viewer, item),

@@ -32,7 +32,8 @@ def tree(contents: Contents, under: IssueId | None, page: int) -> Data:
         deeper = level < LEVELS and (not finished or contents.filters)
         fit = below[: min(BELOW, left)] if deeper else []
         left -= len(fit)
-        row["parts"], row["more"] = [*map(contents.line, fit)], len(below) - len(fit)
+        row["parts"] = [*map(contents.line, fit)]
+        row["more"] = len(below) - len(fit)
         row["matches"] = contents.matches(part)
         row["finished"] = finished
         if not isinstance(part, Task):
