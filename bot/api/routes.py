@@ -56,5 +56,8 @@ class Router:
     rest: ASGIApp
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        deliveries = scope["type"] == "http" and scope["path"] == WEBHOOKS
-        await (self.endpoint if deliveries else self.rest)(scope, receive, send)
+        is_webhook = scope["type"] == "http" and scope["path"] == WEBHOOKS
+        if is_webhook:
+            await self.endpoint(scope, receive, send)
+        else:
+            await self.rest(scope, receive, send)

@@ -58,7 +58,7 @@ class Endpoint:
         try:
             seconds = _deadline(request) / 1000
             async with asyncio.timeout(seconds) as deadline:
-                timeout = seconds / 2  # so that the caller hears why
+                timeout = seconds / 2  # Fail before the deadline, so that the caller learns why.
                 grant = await sender(self._group, request, self._caller, timeout)
                 sent = await _document(
                     request, upload, jsonrpc.BODY_LIMIT if grant.queues else SMALL
