@@ -80,7 +80,7 @@ class Access:
         state = self.state()
         homes = {repo: home for repo in repos if (home := state.repositories.get(repo))}
         homes = {repo: home for repo, home in homes.items() if not home.is_out_of_reach}
-        if grant.only:  # what it reads may end up in a pull request there
+        if grant.only:  # What the agent reads may end up in a pull request for its issue.
             homes = {repo: homes[repo] for repo in homes if may_know(state, repo, grant.only.repo)}
         own = [*repositories_of(agent, state).intersection(homes)]
         roles = dict.fromkeys(own, Permission.TRIAGE)
@@ -128,9 +128,8 @@ class Access:
         if known is None:
             async with self._asking[key], self._room:
                 last = self._roles[key].permission if key in self._roles else None
-                known = self._roles[key] = self._known(user, repo) or await self._ask(
-                    user, repo, last
-                )
+                known = self._known(user, repo) or await self._ask(user, repo, last)
+                self._roles[key] = known
         if known.permission is None or not (known.sure or known.permission is Permission.NONE):
             raise Outage(f"GitHub does not say at present what {user.login} may see")
         return known.permission

@@ -115,9 +115,9 @@ class Group:
 
         async def call(params: Params) -> Result:
             view = self.view
-            return await (
-                run(params) if view is None else _with_one_leader(view, ask(view, params))
-            )
+            if view is None:
+                return await run(params)
+            return await _with_one_leader(view, ask(view, params))
 
         self._offered[topic] = serve
         return call

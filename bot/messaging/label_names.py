@@ -61,7 +61,8 @@ class LabelNames:
         if listed is None or listed.until <= self._now():
             names = await self._ask(item.repo, "labels")
             until = Instant(self._now() + (PAUSE if names is None else KEPT))
-            listed = self._listed[item.repo] = _Listed(names, until)
+            listed = _Listed(names, until)
+            self._listed[item.repo] = listed
         if listed.failed:
             return None
         if all(len(listed.by_digest[digest]) == 1 for digest in digests):

@@ -43,10 +43,12 @@ class Grants:
 
     def read(self) -> None:
         """Take in what the log has. It may be ahead of the state."""
-        for entry in (one.entry for one in self._history.by_key(KEY)):
-            if entry.index > self._applied and isinstance(
-                payload := codec.decode(entry), TokenChanged
-            ):
+        for committed in self._history.by_key(KEY):
+            entry = committed.entry
+            if entry.index <= self._applied:
+                continue
+            payload = codec.decode(entry)
+            if isinstance(payload, TokenChanged):
                 self.fold(entry.index, payload)
 
     def fold(self, index: Index, change: TokenChanged) -> None:
@@ -56,7 +58,8 @@ class Grants:
             if revoked := self._grants.pop(change.digest, None):
                 del self._named[revoked.name]
         elif change.digest not in self._known and not self.named(change.grant.name):
-            self._grants[change.digest] = self._named[change.grant.name] = change.grant
+            self._grants[change.digest] = change.grant
+            self._named[change.grant.name] = change.grant
         self._known.add(change.digest)
         self._applied = index
         self.changed.ring()

@@ -123,7 +123,8 @@ class RedisBus:
         read = ("EVAL", _READ, 1, topic, group)
         found = await self._nodes.run([topic], read)
         while not found and (left := end - monotonic()) > 0:
-            # This only waits. Its entry may not be the oldest: a broken connection may have taken one before it.
+            # The blocking read serves only to wait, and the script then reads again. The entry of the blocking
+            # read may not be the oldest, since a broken connection may have taken one before it.
             block = ("XREADGROUP", "GROUP", group, CONSUMER, "COUNT", 1, "BLOCK", ceil(left * 1000))
             found = await self._nodes.run([topic], (*block, "STREAMS", topic, ">"), read, wait=left)
         return [Delivery(at.decode(), body, fault and fault.decode()) for at, body, fault in found]

@@ -45,7 +45,8 @@ class Feed:
 
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Called with each entry that the replica folds, so that it is not folded twice."""
-        unsaved = self._saved < before.applied  # then ``run`` wakes by itself, to save the progress
+        # While progress is unsaved, ``run`` wakes by itself to save it.
+        unsaved = self._saved < before.applied
         if before is self._at and unsaved and is_uneventful(payload):
             self._at = after
         else:
@@ -106,9 +107,10 @@ class Feed:
         if isinstance(payload, InboxRead):
             self.store.see(payload.holder, (payload.index, payload.nth))
         step = transition(before, after, payload)
-        if step and (
-            changes := [one for source in EVENT_SOURCES.rows for one in source.changes(step)]
-        ):
+        changes = (
+            [one for source in EVENT_SOURCES.rows for one in source.changes(step)] if step else []
+        )
+        if step and changes:
             # The first entry has the random id of a replica, which readers never see.
             key = self._history.page(START, 1)[0].entry.key.encode()
             made = records(step, changes, self._time(step), key, self._taken)

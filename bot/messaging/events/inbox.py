@@ -55,9 +55,12 @@ async def unread(
     more = len(events) > MOST
     if more:
         await reader.seek(events[MOST - 1].id)
-    # Other members learn of it from the log, if it changes what is unread.
-    if (await _first(before) != await _first(reader)) if after else events:
-        with suppress(Outage):  # they may then show these events again
+    if after:
+        has_unread_changed = await _first(before) != await _first(reader)
+    else:
+        has_unread_changed = bool(events)
+    if has_unread_changed:  # Other members learn the new position from the log.
+        with suppress(Outage):  # They may then show these events again.
             await log.append([codec.encode(InboxRead(holder, *reader.position), f"inbox:{holder}")])
     if reader.position != before.position:
         feed.store.see(holder, reader.position)

@@ -64,7 +64,7 @@ class Relay:
         try:
             await self._reader.seek(last or BEGINNING)
         except UnknownCursor:
-            if self._published:  # the two would repeat all their events without end
+            if self._published:  # Two bots on one topic would repeat all their events without end.
                 raise Outage(
                     "another ecos publishes there: give each its own Redis or database, and restart"
                 ) from None

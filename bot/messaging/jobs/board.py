@@ -102,7 +102,8 @@ class Board:
         return Nothing()
 
     async def _drop(self, job: str) -> Nothing:
-        await self._dispatchers[(await self._find(job)).queue].drop(job)
+        row = await self._find(job)
+        await self._dispatchers[row.queue].drop(job)
         return Nothing()
 
     async def _find(self, job: str) -> JobRow:

@@ -74,9 +74,8 @@ class _Run:
             for step in map(strict_json.step_of, decoded.steps):
                 if step not in self.job.done:
                     self._step(step)
-        except (
-            strict_json.MalformedJson
-        ):  # its text may quote the answer, which must not get into the queue
+        except strict_json.MalformedJson:
+            # The error's text may quote the model's answer, which must not get into the queue.
             raise ValueError("a step does not fit the draft") from None
         self.trouble = decoded.trouble
         self.fault = decoded.fault

@@ -78,7 +78,8 @@ class Dispatcher:
 
     async def do(self, job: Job, work: Work) -> None:
         """Return when a worker has finished ``job``, or when a person has dropped it."""
-        wanted = self._wanted[job.id] = _Wanted(job, work, asyncio.Event())
+        wanted = _Wanted(job, work, asyncio.Event())
+        self._wanted[job.id] = wanted
         work.waits()
         self._changed.ring()
         try:
@@ -157,7 +158,7 @@ class Dispatcher:
                 return await self._queue.renew(report.lease) is not None and kept
             case Stage.DONE:
                 self._end(wanted)
-                with suppress(Outage):  # `run` tells of it, and removes the job later
+                with suppress(Outage):  # `run` reports the outage, and removes the job later.
                     await self._queue.remove(wanted.job.id)
             case Stage.FAILED:
                 await self._queue.fail(report.lease, reason.encode(errors="replace").decode())
@@ -228,7 +229,8 @@ class Dispatcher:
             elif job.state is JobState.RUNNING and wanted and wanted.lease != job.lease:
                 await self._queue.release(job.lease)
         missing = [one.job for one in self._wanted.values() if one.job.id not in kept]
-        await self._queue.put(*missing[: MOST_JOBS - len(kept)])  # the rest when there is room
+        # Jobs that do not fit are added later, when there is room.
+        await self._queue.put(*missing[: MOST_JOBS - len(kept)])
         self.listed = await self._queue.jobs()
 
     def _end(self, wanted: _Wanted) -> None:

@@ -59,7 +59,7 @@ class Reported:
 
 GoOn = bool | str
 """The answer to a report. A text means yes, and answers a question in the report's output."""
-GO_ON = cast("type[GoOn]", GoOn)
+GO_ON = cast("type[ReportReply]", GoOn)
 """The same, for where a class is expected."""
 
 
@@ -98,7 +98,8 @@ class Worker:
             self.fault = None
             if assignment is not None:
                 self.tell(f"job {assignment.job}: started")
-                self.tell(f"job {assignment.job}: {await self._work(assignment)}")
+                outcome = await self._work(assignment)
+                self.tell(f"job {assignment.job}: {outcome}")
 
     async def _work(self, assignment: Assignment) -> str:
         report = Report(assignment.lease)
