@@ -15,7 +15,8 @@ KEY_LIMIT = 1_024
 
 def admit(batch: Sequence[Proposal]) -> int:
     """Return the size of the batch in bytes, texts included. Raises ``Refused`` for what the log never takes."""
-    payloads = texts = 0
+    payloads = 0
+    texts = 0
     for proposal in batch:
         if len(proposal.payload) > ENTRY_LIMIT:
             raise Refused(f"an entry has {len(proposal.payload)} bytes, {ENTRY_LIMIT} at most")

@@ -27,9 +27,8 @@ from bot.vocabulary import CommentId, Index, Instant, IssueId, StateHash, TextId
 
 _COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM entries
     WHERE hash IS NOT NULL AND """
-_PAGE = (
-    _COMMITTED + "idx > ? ORDER BY idx"
-)  # SQLite compiles a statement with "LIMIT ?" anew each time
+# This has no "LIMIT ?", since SQLite would then compile the statement anew each time.
+_PAGE = _COMMITTED + "idx > ? ORDER BY idx"
 _RUN = _COMMITTED + "idx > ? AND idx <= ? ORDER BY idx LIMIT 64"
 """The limit is small, so that the rows stay in the CPU cache while they are folded."""
 _HASHES = "SELECT hash FROM entries WHERE hash IS NOT NULL AND idx > ? ORDER BY idx LIMIT ?"
@@ -192,7 +191,7 @@ class LedgerReader:
     def newest_fold(self) -> int:
         """The newest version of the fold that made a snapshot; 0 without one."""
         row = self._one("SELECT max(fold_version) FROM snapshots", ())
-        return row[0] or 0 if row else 0
+        return (row[0] or 0) if row else 0
 
     def newest(self, kind: str) -> Committed | None:
         row = self._one(_NEWEST, (kind,))

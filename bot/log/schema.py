@@ -208,9 +208,8 @@ def _refuse_strangers(db: apsw.Connection, path: Path) -> None:
 def _lift(db: apsw.Connection) -> None:
     """Upgrade a ledger that an older ecos wrote, in one transaction."""
     with db:
-        for version in range(
-            db.execute("SELECT value FROM meta WHERE name = 'schema'").get, VERSION
-        ):
+        stored_version = db.execute("SELECT value FROM meta WHERE name = 'schema'").get
+        for version in range(stored_version, VERSION):
             db.execute(_STEPS[version])
             db.execute("UPDATE meta SET value = ? WHERE name = 'schema'", (version + 1,))
 

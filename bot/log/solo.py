@@ -69,9 +69,15 @@ class Solo:
         fault = self._tail.fault
         stopped = self._tail.closing or fault is not None
         leads = self._fence is not None and not stopped
+        if stopped:
+            role = Role.STOPPED
+        elif leads:
+            role = Role.LEADER
+        else:
+            role = Role.FOLLOWER
         return Status(
             replica=self._replica,
-            role=Role.STOPPED if stopped else Role.LEADER if leads else Role.FOLLOWER,
+            role=role,
             term=self._history.vote().term,
             leader=self._replica if leads else None,
             committed=self._tail.head,

@@ -142,7 +142,9 @@ def erase(db: apsw.Connection, texts: Sequence[TextId]) -> None:
 
 
 def _run(db: apsw.Connection, sql: str, rows: list[Row]) -> None:
-    for statement in _statements(sql, rows) if rows else ():
+    if not rows:
+        return
+    for statement in _statements(sql, rows):
         db.execute(*statement)
 
 

@@ -79,7 +79,8 @@ class Tail:
     async def follow(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
         """See ``Agreement.tail``."""
         follower = object()
-        self._positions[follower] = position = after
+        position = after
+        self._positions[follower] = position
         try:
             while True:
                 grown = self._grown
@@ -87,7 +88,8 @@ class Tail:
                 if run is None and position < self.head:
                     run = await asyncio.to_thread(self._history.page, position)
                 if run:
-                    self._positions[follower] = position = run[-1].entry.index
+                    position = run[-1].entry.index
+                    self._positions[follower] = position
                     yield run
                     self._recent.forget(min(self._positions.values()))
                 elif self.fault is not None:

@@ -118,7 +118,8 @@ class Writer:
         """The waiting calls, up to one batch; empty when the thread should end."""
         self._fetch()
         group: list[Asked] = []
-        size = count = 0
+        size = 0
+        count = 0
         while self._waiting:
             asked = self._waiting[0]
             size += asked.size
