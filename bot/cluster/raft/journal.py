@@ -67,10 +67,10 @@ class Journal:
         self._founders = founders
         self._founded = founded
         self._cache: list[Entry] = []  # consecutive entries, up to the last
-        self._cached = 0  # their bytes, or more
+        self._cached = 0  # the bytes of the cached entries, or more
         self._checkpoint = history.vote().checkpoint
-        self._covered = founded  # by the last checkpoint of this start
-        self._uncovered = 0  # bytes written since
+        self._covered = founded  # the index of the last checkpoint since this start
+        self._uncovered = 0
         self._page: list[Entry] = []  # consecutive entries, last read from the disk
         self._terms = self._read_terms()  # (first index, term), ascending
 

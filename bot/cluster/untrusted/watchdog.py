@@ -22,7 +22,8 @@ async def watch_primary(engine: Pbft, replica: Replica, period: float) -> None:
     """Until it is cancelled. It watches the oldest cause that is not left aside."""
     watched: tuple[str | None, int] = (None, 0)
     since = 0
-    aside: dict[str, tuple[int, int]] = {}  # until which look, and how often it was overdue
+    # For each overdue cause: the check until which it is ignored, and how often it was overdue.
+    aside: dict[str, tuple[int, int]] = {}
     for look in count():
         await asyncio.sleep(period / LOOKS)
         aside = {cause: one for cause, one in aside.items() if cause in replica.inbounds}
