@@ -18,7 +18,7 @@ class Log:
         self._disk = storage
         self.committed = committed  # never decreases
         self.applied = storage.snapshot().last.index  # never decreases
-        self.applying = self.applied  # returned by ``to_apply``
+        self.applying = self.applied  # the last entry that was handed out to be applied
         self.pending_snapshot: Snapshot | None = None  # received, and not on disk yet
         self._tail: list[Entry] = []  # not known to be on disk
         self._offset = Index(storage.last() + 1)  # index of the tail's first entry

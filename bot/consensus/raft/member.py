@@ -37,9 +37,8 @@ class Member:
         self.sessions = Sessions(snapshot.sessions, self.log.entries(self.log.applied, 2**62))
         self.elapsed = 0  # ticks since the last message of the leader, or the last election
         self.beat = 0  # ticks since this leader's last heartbeat
-        self.election_timeout = (
-            0  # elapsed that starts an election: election_ticks ≤ it < 2 · election_ticks
-        )
+        # The ticks of silence that start an election: election_ticks ≤ it < 2 · election_ticks.
+        self.election_timeout = 0
         self.clock = 0  # the driver's clock, stored with entries; the protocol never reads it
         self.early: list[Peer] = []
         self.late: list[Peer] = []  # sent once the disk is done; includes messages to itself

@@ -34,7 +34,7 @@ class Inflights:
     def __init__(self, window: Window) -> None:
         self._window = window
         self._sent: deque[tuple[Index, int]] = deque()
-        self._size = 0  # = Σ bytes of _sent
+        self._size = 0  # the bytes of all messages in flight
 
     def __len__(self) -> int:
         return len(self._sent)
@@ -60,7 +60,7 @@ class Progress:
         self.next = following  # the first entry not sent yet
         self.sent_commit = Index(0)  # highest commit index sent to it, or less
         self.flow = Flow.PROBE
-        self.pending_snapshot = Index(0)  # > 0 ⇒ flow is SNAPSHOT
+        self.pending_snapshot = Index(0)  # above 0 only in the state SNAPSHOT
         self.paused_sending = False
         self.active = True  # has answered since the last check of the quorum
         self.learner = learner
