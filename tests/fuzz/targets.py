@@ -152,5 +152,5 @@ def _add(document: Document, accepted: list[bytes]) -> None:
 
 
 TARGETS: dict[str, Callable[[bytes], None]] = {
-    one.__name__: one for one in (links, commands, plans, papers, configuration, updates)
+    target.__name__: target for target in (links, commands, plans, papers, configuration, updates)
 }

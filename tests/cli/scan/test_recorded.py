@@ -28,7 +28,7 @@ def test_what_a_scan_costs(recorded: RecordedGitHub, run: Shell) -> None:
     run.variables["ECOS_GITHUB_API_URL"] = recorded.url
 
     first, counts = run.scan("bitcoin-core"), [requests()]
-    size = sum(one.stat().st_size for one in Path(".ecos").rglob("*"))
+    size = sum(file.stat().st_size for file in Path(".ecos").rglob("*"))
     second = run.scan("bitcoin-core")
     counts.append(requests())
     one = run.fresh("bitcoin-core/secp256k1#1235")

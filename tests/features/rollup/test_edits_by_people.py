@@ -70,7 +70,7 @@ def meddled(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("meddles", [edits, wipes], ids=lambda one: one.__name__)
+@pytest.mark.parametrize("meddles", [edits, wipes], ids=lambda function: function.__name__)
 def test_whenever_it_is_edited_the_roll_up_is_put_right(
     meddles: Callable[[ReplicaHarness], None],
 ) -> None:

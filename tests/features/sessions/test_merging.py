@@ -30,15 +30,15 @@ def converges(seed: int) -> None:
             writer.edit(dice)
         updates += writer.send(replica)
         writer.load(replica)
-        for one in dice.sample(updates, min(2, len(updates))):
-            dice.choice(replicas).add(one)
+        for update in dice.sample(updates, min(2, len(updates))):
+            dice.choice(replicas).add(update)
     alone = Writer("nobody", 1)
     for writer in writers:
         alone.doc.apply_update(writer.doc.get_update())
         updates += writer.send(merged(updates))
     for replica, writer in zip(replicas, writers, strict=True):
-        for one in dice.sample(updates, len(updates)):
-            replica.add(one)
+        for update in dice.sample(updates, len(updates)):
+            replica.add(update)
         writer.load(replica)
         assert whole(replica) == whole(merged(updates))
         assert whole(replica)[:2] == (canonical(alone.doc.get_update()), str(alone.pad))
