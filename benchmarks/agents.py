@@ -25,8 +25,8 @@ from bot.config.settings import read_settings
 from bot.orchestrator.runtime.recovery import recover
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import RepoName
-from bot.work.order import open_items, sort_out
-from bot.work.status import for_readers
+from bot.work.order import find_open_items, group_by_status
+from bot.work.status import build_work_for_readers
 
 PACES = {"one in 2 s": 2, "one a second": 1, "no pause": 0}
 """Seconds between two claims of an agent. A claim and its release are two calls."""
@@ -152,7 +152,7 @@ def _ranking(path: Path) -> dict[str, float]:
         state, spent = recover(ledger), []
         for _ in range(5):
             start = process_time()
-            work = for_readers(state, None)
-            sort_out(open_items(work), work)
+            work = build_work_for_readers(state, None)
+            group_by_status(find_open_items(work), work)
             spent.append((process_time() - start) * 1e6 / len(state.items))
     return spread(spent)

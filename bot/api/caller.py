@@ -23,9 +23,9 @@ from bot.state.views import ref_of
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
-from bot.work.reasons import Reason
+from bot.work.reasons import StatusReason
 from bot.work.status import Work
-from bot.work.texts import reason_words
+from bot.work.texts import render_reason
 
 NO_USER = UserId(-1)
 """The id of an agent without a user. 0 would be the operator."""
@@ -134,14 +134,14 @@ class Caller(Passages):
             row["until"] = timestamp(claim.until)
         if held and held.pull and held.pull.repo in self.sees:
             row["pull_request"] = str(self.name(held.pull))
-        standing = (work or self.work()).standing(item)
+        standing = (work or self.work()).explain_status(item)
         reasons = [
-            str(reason_words(self._screen_quotes(item, reason), self.name, words=self.words))
+            str(render_reason(self._screen_quotes(item, reason), self.name, words=self.words))
             for reason in standing.reasons
         ]
         return {**row, "work_status": standing.status.value, "reasons": reasons}
 
-    def _screen_quotes(self, item: IssueId, reason: Reason) -> Reason:
+    def _screen_quotes(self, item: IssueId, reason: StatusReason) -> StatusReason:
         """Return ``reason`` without its quotes, unless the issue that has them is known to be a maintainer's text.
 
         A maintainer who ticks a box in an outsider's plan makes its order count, but has not approved its words.

@@ -34,7 +34,7 @@ from bot.record.payload import Erased, ParkedChoice, Received, Unparked
 from bot.replica import Replica
 from bot.system.tasks import wait_for
 from bot.vocabulary import InstallationId, TextId
-from bot.work.plan import progress
+from bot.work.plan import compute_progress
 
 ANSWER_TIMEOUT = 30.0
 """Seconds that the terminal waits for its answer."""
@@ -46,7 +46,7 @@ async def status(caller: Caller, asked: types.Status) -> types.StatusReport:
     titled = await caller.titled(item)
     state = caller.state
     work = caller.work()
-    counts = progress(item, work)
+    counts = compute_progress(item, work)
     links = sorted(
         link
         for link in state.links_at(item)

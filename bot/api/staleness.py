@@ -8,7 +8,7 @@ from bot.orchestrator.runtime.freshness import Freshness, Staleness
 from bot.system.notifier import Notifier
 from bot.vocabulary import IssueId, RepoId
 from bot.work import plan as plans
-from bot.work.changes import list_sources
+from bot.work.changes import list_source_repositories
 from bot.work.status import Work
 
 STALE = "stale"
@@ -35,10 +35,12 @@ class StaleWork:
         if self._freshness is None:
             return False
         why_stale = self._freshness.why_stale
-        return bool(why_stale(item.repo)) or any(map(why_stale, list_sources(item, work)))
+        return bool(why_stale(item.repo)) or any(
+            map(why_stale, list_source_repositories(item, work))
+        )
 
     def check_item(self, caller: Caller, item: IssueId) -> Staleness | None:
-        return self.check_repositories(caller, list_sources(item, caller.work()))
+        return self.check_repositories(caller, list_source_repositories(item, caller.work()))
 
     def check_plan(
         self, caller: Caller, plan: IssueId | None, repos: Iterable[RepoId] | None = None
@@ -51,13 +53,13 @@ class StaleWork:
         wanted = set(caller.sees if repos is None else repos)
         if plan is None:
             sources = set(wanted)
-            items = [snapshot.id for snapshot in work.all_open]
+            items = [snapshot.id for snapshot in work.all_open_items]
         else:
             sources = {plan.repo}
-            items = [plan, *plans.scope(plan, work)]
+            items = [plan, *plans.find_remaining_items(plan, work)]
         for item in items:
             if item.repo in wanted:
-                sources.update(list_sources(item, work))
+                sources.update(list_source_repositories(item, work))
         return self.check_repositories(caller, sources)
 
     def check_repositories(self, caller: Caller, repos: Iterable[RepoId]) -> Staleness | None:

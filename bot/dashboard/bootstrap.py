@@ -15,7 +15,7 @@ from statistics import NormalDist
 from struct import unpack
 from typing import NamedTuple
 
-from bot.work.activity import DORMANT_WEEKS
+from bot.work.activity import DORMANT_AFTER_WEEKS
 
 WEEK = 7
 WINDOW = 26
@@ -137,7 +137,7 @@ def days_until(left: int, pace: Pace, chain: float = 1) -> Days | Refusal:
 
 def _find_refusal(pace: Pace) -> Refusal | None:
     window = pace.window
-    if window.done and not any(window.done[-DORMANT_WEEKS * WEEK // pace.period_days :]):
+    if window.done and not any(window.done[-DORMANT_AFTER_WEEKS * WEEK // pace.period_days :]):
         return Refusal.IDLE
     if not pace.is_sufficient:
         return Refusal.LITTLE_HISTORY

@@ -15,7 +15,7 @@ from bot.state.model import State
 from bot.text.relations import unaccented
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.order import may_have
+from bot.work.order import prefilter_by_status
 from bot.work.reasons import Status
 from bot.work.status import Work
 
@@ -115,7 +115,7 @@ class Filters:
         if self.repository:
             repos = self.repositories(state)
             items = (one for one in items if one.id.repo in repos)
-        return may_have(Status(self.status), items, work) if self.status else items
+        return prefilter_by_status(Status(self.status), items, work) if self.status else items
 
     def passes(self, audience: Audience) -> Callable[[IssueId], bool]:
         """The test for an item. An item that the audience does not know fails, unless there is no filter."""
@@ -138,7 +138,7 @@ class Filters:
             and item in state.items
             and (not self.label or has_label(item, label, state))
             and (not self.worker or worker in _workers(item, state))
-            and (not self.status or audience.work.status(item) == self.status)
+            and (not self.status or audience.work.get_status(item) == self.status)
             and (not terms or has_terms(item))
         )
 

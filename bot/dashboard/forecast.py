@@ -27,8 +27,19 @@ from bot.dashboard.translation import Translations, message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
-from bot.work.activity import DORMANT_WEEKS, Liveness, assess_activity, find_closed_parts_of_dropped
-from bot.work.plan import contained, end_of, has_work, list_open_tasks, progress
+from bot.work.activity import (
+    DORMANT_AFTER_WEEKS,
+    Liveness,
+    assess_activity,
+    find_closed_parts_of_dropped_items,
+)
+from bot.work.plan import (
+    combine_final_statuses,
+    compute_progress,
+    find_contained_work,
+    has_own_work_items,
+    list_open_tasks,
+)
 from bot.work.reasons import Status
 from bot.work.status import Work
 
@@ -114,20 +125,20 @@ def forecast(
     if not audience.open(master):
         return Forecast(say(message("This plan is closed.")))
     work = audience.work
-    inside = contained(master, work)
-    plans = [master, *(item for item in inside if has_work(item, work))]
-    items = {item for plan in plans for item in progress(plan, work).items} - {master}
+    inside = find_contained_work(master, work)
+    plans = [master, *(item for item in inside if has_own_work_items(item, work))]
+    items = {item for plan in plans for item in compute_progress(plan, work).items} - {master}
     left = set(filter(work.is_open, items))
-    items |= find_closed_parts_of_dropped(items, work)
+    items |= find_closed_parts_of_dropped_items(items, work)
     unticked = [task for tasks in list_open_tasks(master, work).values() for task in tasks]
-    required = {work.original(item) for task in unticked for item in task.requires}
-    required.update(blocker.item for blocker in work.blockers(master))
+    required = {work.resolve_duplicate(item) for task in unticked for item in task.requires}
+    required.update(blocker.item for blocker in work.find_blockers(master))
     waits = _waits({*left, *filter(work.is_open, required)}, audience)
-    required.update(blocker.item for item in waits for blocker in work.blockers(item))
-    if dropped := [item for item in required if work.end(item) is Status.DROPPED]:
+    required.update(blocker.item for item in waits for blocker in work.find_blockers(item))
+    if dropped := [item for item in required if work.get_final_status(item) is Status.DROPPED]:
         name = {"item": audience.short(min(dropped))}
         return Forecast(say(_DROPPED) % name, obstacle=say(message("waits for dropped work")))
-    if stuck := [item for item in (master, *waits) if work.unresolved(item)]:
+    if stuck := [item for item in (master, *waits) if work.list_unresolved_references(item)]:
         name = {"item": audience.short(min(stuck))}
         return Forecast(say(_UNRESOLVED) % name, obstacle=say(message("waits for an unknown item")))
     if not left and not unticked:
@@ -143,7 +154,7 @@ def forecast(
     result = _forecast(history, work.today, counts, chains, language)
     if with_record and result.p85:
         result = _with_record(result, history, work.today, language)
-    if not (deeper := items - progress(master, work).items):
+    if not (deeper := items - compute_progress(master, work).items):
         return result
     note = say(_DEEPER) % {"open": len(deeper & left), "closed": len(deeper - left)}
     return replace(result, details=(*result.details, note))
@@ -158,7 +169,7 @@ def trend(master: IssueId, audience: Audience, weeks: int = 12) -> list[Count]:
 
 def counts_at(ends: Iterable[Instant], master: IssueId, audience: Audience) -> list[Count]:
     """The progress at the end of each of these days. Checklists have no dates, and count as they are today."""
-    found = progress(master, audience.work)
+    found = compute_progress(master, audience.work)
     pieces = (one.items for one in found.pieces if one.items)
     tasks = found.tasks
     history = _history(pieces, audience)
@@ -202,7 +213,7 @@ def _history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) -> Histo
             ended = max(ended, state.since.get(one, known.updated_at))
             is_open |= known.state is ItemState.OPEN
         opened.append(began // DAY)
-        if end_of(items, work) is Status.DROPPED:
+        if combine_final_statuses(items, work) is Status.DROPPED:
             dropped.append(ended // DAY)
             continue
         if not is_open:
@@ -219,8 +230,8 @@ def _waits(left: set[IssueId], audience: Audience) -> Waits:
     while unseen:
         item = unseen.pop()
         if item not in waits:
-            blockers = {one.item for one in work.blockers(item)}
-            waits[item] = {one: one in blockers for one in work.awaited(item)}
+            blockers = {one.item for one in work.find_blockers(item)}
+            waits[item] = {one: one in blockers for one in work.list_awaited_items(item)}
             unseen += waits[item]
     return waits
 
@@ -237,10 +248,12 @@ def _longest_chain(waits: Waits) -> int:
 
 def _longest_finished_chain(items: Iterable[IssueId], work: Work) -> int:
     """Return the most ``items`` that were finished in turn, each after one that it depends on."""
-    finished = (item for item in items if work.end(item) is Status.DONE)
+    finished = (item for item in items if work.get_final_status(item) is Status.DONE)
     lengths: dict[IssueId, int] = {}
     for item in sorted(finished, key=lambda item: (work.state.since.get(item, 0), item)):
-        earlier = (lengths.get(dependency.item, 0) for dependency in work.dependencies(item))
+        earlier = (
+            lengths.get(dependency.item, 0) for dependency in work.find_direct_dependencies(item)
+        )
         lengths[item] = 1 + max(earlier, default=0)
     return max(lengths.values(), default=0)
 
@@ -297,7 +310,12 @@ _REASONS = {
     Refusal.OUTGROWN: message("No date yet: work is added at least as fast as it is finished."),
     Refusal.TOO_FAR: message("No date yet: at this pace it may take more than %(years)s years."),
 }
-_LIMITS = {"idle": DORMANT_WEEKS, "days": LEAST_DAYS, "weeks": LEAST_WEEKS, "years": HORIZON // 52}
+_LIMITS = {
+    "idle": DORMANT_AFTER_WEEKS,
+    "days": LEAST_DAYS,
+    "weeks": LEAST_WEEKS,
+    "years": HORIZON // 52,
+}
 _LEFT = (
     message("Open items: %(count)s."),
     message("Tasks without an issue: %(count)s."),

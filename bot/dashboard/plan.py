@@ -15,10 +15,10 @@ from bot.state.feature_tables.claims import taken
 from bot.state.feature_tables.runs import RUNS, failing
 from bot.state.repo_settings import level_of
 from bot.vocabulary import FOREVER, IssueId, Language
-from bot.work.endings import ending
-from bot.work.plan import contained
-from bot.work.reasons import Status, Why
-from bot.work.texts import as_data
+from bot.work.endings import get_end_reason
+from bot.work.plan import find_contained_work
+from bot.work.reasons import ReasonKind, Status
+from bot.work.texts import serialize_status
 
 ROWS = 25
 """Rows of a list on the page of a master issue."""
@@ -53,7 +53,7 @@ class Plan:
 
     @cached_property
     def contained(self) -> dict[IssueId, IssueId]:
-        return contained(self.master, self.audience.work)
+        return find_contained_work(self.master, self.audience.work)
 
     @cached_property
     def forecast(self) -> Forecast:
@@ -83,13 +83,15 @@ class Plan:
         state = self.audience.state
         blockers = self.blockers.get(item, ())
         held = taken(item, state) if self.audience.open(item) else None
-        end = self.audience.work.end(item) if item in self.contained else None
+        end = self.audience.work.get_final_status(item) if item in self.contained else None
         status = self._open.get(item) or (end.value if end else INDIRECT)
         return {
             "item": self.viewer.item(item),
-            "status": "not planned" if ending(item, state) is Why.NOT_PLANNED else status,
-            **as_data(
-                self.audience.work.standing(item),
+            "status": "not planned"
+            if get_end_reason(item, state) is ReasonKind.NOT_PLANNED
+            else status,
+            **serialize_status(
+                self.audience.work.explain_status(item),
                 self.audience.short,
                 "work_status",
                 self.audience.words,
@@ -132,11 +134,13 @@ class Plan:
         state = self.audience.state
         work = self.contained.keys() & self.rollup.open
         model = self.audience.work
-        work.update([pull for one in work for pull in model.near(one).solved_by])
+        work.update([pull for one in work for pull in model.get_neighbours(one).solving_items])
         pulls = [one for one in work if one in state.items and state.items[one].is_open_pull]
 
         def waits(pull: IssueId) -> bool:
-            return any(model.holds_up(pull, one) for one, _ in model.to_merge(pull))
+            return any(
+                model.is_blocked_by(pull, one) for one, _ in model.find_merge_dependencies(pull)
+            )
 
         pulls.sort(key=lambda one: (not failing(state, one), not waits(one), one))
         return {"rows": [*map(self._check, pulls[:ROWS])], "more": len(pulls[ROWS:])}

@@ -26,7 +26,7 @@ from bot.state.fold.evolve import fold_to
 from bot.state.imports import scanned
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
-from bot.work.changes import TABLES
+from bot.work.changes import WORK_MODEL_TABLES
 
 _LARGEST = ("items", "since", "versions", "turned")
 
@@ -46,7 +46,7 @@ def _around(master: IssueId, state: State) -> State:
     TRACKED.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
     PlanSummary(master, audience)
-    read = {master, *audience.work.consulted}
+    read = {master, *audience.work.consulted_items}
     return only(
         state, read.union(other_end(link, one) for one in read for link in state.links_at(one))
     )
@@ -68,7 +68,7 @@ def only(state: State, items: Collection[IssueId]) -> State:
     part.links = Map(
         {link: state.links[link] for links in part.links_of.values() for link in links}
     )
-    for table in (*TABLES, TRACKED, RUNS):
+    for table in (*WORK_MODEL_TABLES, TRACKED, RUNS):
         rows = table.of(state)
         kept = Map({one: rows[one] for one in items if one in rows})
         part.tables = part.tables.set(table.name, kept)

@@ -14,8 +14,8 @@ from bot.state.model import LinkRecord, Proof, State
 from bot.state.repo_settings import masters
 from bot.state.views import ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, Relation
-from bot.work.no_work import has_epic_label, is_discussion, is_standing_list
-from bot.work.status import Work, for_readers
+from bot.work.no_work import has_epic_label, is_bot_maintained_list, is_discussion
+from bot.work.status import Work, build_work_for_readers
 
 LISTED = 3
 """An issue that lists at least this many items is a plan."""
@@ -31,7 +31,7 @@ def scan_view(state: State) -> State:
     if not scanned(state):
         return state
     view = counting_unknown(state)
-    found = sorted({*_plans(for_readers(view, None))} - masters(view))
+    found = sorted({*_plans(build_work_for_readers(view, None))} - masters(view))
     refs = filter(None, (ref_of(view, one) for one in found))
     view.policy = replace(view.policy, masters=(*view.policy.masters, *refs))
     return view
@@ -57,7 +57,11 @@ def _plans(work: Work) -> Iterator[IssueId]:
     for repo, scan in SCANS.of(state).items():
         alone = filter(state.items.__contains__, (IssueId(repo, one) for one in scan.plans))
         yield from (
-            one for one in alone if work.work_of(one) or work.needs(one) or one in ENTRIES.of(state)
+            one
+            for one in alone
+            if work.find_work_items(one)
+            or work.find_stated_dependencies(one)
+            or one in ENTRIES.of(state)
         )
     for item, known in state.items.items():
         if known.kind is ItemKind.ISSUE and (
@@ -79,7 +83,7 @@ def _has_list(item: IssueId, work: Work) -> bool:
     """Whether ``item`` lists enough: checkboxes count all that they name, other entries only their issues."""
     known = ENTRIES.of(work.state).get(item)
     listed = set[IssueId]()
-    if known is None or is_discussion(item, work.state) or is_standing_list(item, work):
+    if known is None or is_discussion(item, work.state) or is_bot_maintained_list(item, work):
         return False
     for entry in known.entries:
         if entry.citing:
@@ -90,5 +94,5 @@ def _has_list(item: IssueId, work: Work) -> bool:
             found = filter(None, map(work.state.items.get, entry.items))
             listed.update(one.id for one in found if one.kind is ItemKind.ISSUE)
         if entry.is_inferred:
-            listed.difference_update(work.near(item).needed_by.keys() & entry.items)
-    return len(listed) >= LISTED and len(listed & work.near(item).named.keys()) >= LISTED
+            listed.difference_update(work.get_neighbours(item).needed_by.keys() & entry.items)
+    return len(listed) >= LISTED and len(listed & work.get_neighbours(item).named.keys()) >= LISTED

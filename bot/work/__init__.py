@@ -1,7 +1,10 @@
-"""The model of work: what is done, blocked or ready, for one viewer. Pure; no other code walks links to decide that.
+"""The model of work, which decides for one viewer which items are done, blocked or ready.
 
-``graph`` says what belongs to what, with the entries (``listing``) and the order (``sequence``) of each plan.
-``dependencies`` says what an item waits for, and ``status`` what its status is, and for which ``reasons``. ``plan``
-says what the work of a plan is, and ``order`` what to start first. ``changes`` finds the items whose answers may have
-changed, and ``board`` uses it to keep all answers up to date. docs/plans.md explains the rules to users.
+The package is pure, and no other code walks links to decide that.
+
+``graph`` says which items belong to which, using the entries (``listing``) and the order (``sequence``) of
+each plan. ``dependencies`` says what an item waits for. ``status`` gives an item's status, and ``reasons``
+defines the reasons for it. ``plan`` says what the work of a plan is, and ``ranking`` says what to start
+first. ``changes`` finds the items whose status or rank may have changed, and ``board`` uses it to keep all of
+them up to date. docs/plans.md explains the rules to users.
 """

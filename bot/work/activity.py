@@ -1,4 +1,7 @@
-"""When a plan last made progress, and whether it is live, dormant or empty. Every list of plans is ordered by this."""
+"""Determines when a plan last made progress, and whether it is live, dormant or empty.
+
+Every list of plans is sorted by this.
+"""
 
 from collections.abc import Iterable, Iterator, Mapping
 from enum import StrEnum
@@ -8,26 +11,28 @@ from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.activity import moved_at
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, Instant, IssueId
-from bot.work.plan import contained, progress
+from bot.work.plan import compute_progress, find_contained_work
 from bot.work.reasons import Status
 from bot.work.status import Work
 
-DORMANT_WEEKS = 8
-"""A plan is dormant once none of its work was finished, started or added for so many weeks."""
+DORMANT_AFTER_WEEKS = 8
+"""A plan is dormant once none of its work has been finished, started or added for this many weeks."""
 
 
 class Liveness(StrEnum):
-    """The kinds of plans, in the order in which they are listed."""
+    """How active a plan is. The members are in the order in which plans are listed."""
 
     LIVE = "live"
     DORMANT = "dormant"
     EMPTY = "empty"
-    """It has no work but dropped pieces, and depends on nothing."""
+    """The plan has no work except dropped pieces, and depends on nothing."""
     CLOSED = "closed"
 
 
 @dataclass(frozen=True, slots=True)
 class PlanActivity:
+    """How active a plan is, and when it last made progress or got new work."""
+
     liveness: Liveness
     progressed_at: Instant | None
     """When work was last finished or started, if ever."""
@@ -35,24 +40,33 @@ class PlanActivity:
     """When the plan was filed, or last got new work."""
 
 
-def order_plans(activities: Mapping[IssueId, PlanActivity]) -> list[IssueId]:
-    """Sort plans by kind, then the latest progress first. One without progress counts from when it was planned."""
+def sort_plans_by_activity(activities: Mapping[IssueId, PlanActivity]) -> list[IssueId]:
+    """Sort plans by liveness, and then by their latest progress, the most recent first.
 
-    def rank_plan(plan: IssueId) -> tuple[int, int, bool, IssueId]:
+    For a plan without progress, the time at which it was planned is used instead.
+    """
+
+    def compute_sort_key(plan: IssueId) -> tuple[int, int, bool, IssueId]:
         activity = activities[plan]
-        kind = list(Liveness).index(activity.liveness)
-        latest = activity.progressed_at or activity.planned_at
-        return kind, -latest, activity.progressed_at is None, plan
+        liveness_rank = list(Liveness).index(activity.liveness)
+        latest_activity = activity.progressed_at or activity.planned_at
+        return liveness_rank, -latest_activity, activity.progressed_at is None, plan
 
-    return sorted(activities, key=rank_plan)
+    return sorted(activities, key=compute_sort_key)
 
 
 def assess_activity(plan: IssueId, work: Work) -> PlanActivity:
-    """Judge the known item ``plan`` by its work at any depth, and by what that depends on."""
-    items = _collect_items(plan, work)
-    progressed_at = max((at for item in items for at in _progress_times(item, work)), default=None)
+    """Return how active ``plan`` is, judged by its work at any depth and by what that work depends on.
+
+    ``plan`` must be an item that the state knows.
+    """
+    items = _collect_related_items(plan, work)
+    progressed_at = max(
+        (progress_time for item in items for progress_time in _find_progress_times(item, work)),
+        default=None,
+    )
     snapshot = work.state.items[plan]
-    own_progress = progress(plan, work)
+    own_progress = compute_progress(plan, work)
     planned_at = max(item.created_at for item in (snapshot, *items))
     if any(task.ticked for task in own_progress.tasks):
         # A tick has no date of its own, so any change of the plan may have been one.
@@ -60,35 +74,50 @@ def assess_activity(plan: IssueId, work: Work) -> PlanActivity:
     idle_days = work.today - max(planned_at, progressed_at or 0) // DAY
     if not work.is_open(plan):
         liveness = Liveness.CLOSED
-    elif not (own_progress.total or work.dependencies(plan) or work.obstacles(plan)):
+    elif not (
+        own_progress.total
+        or work.find_direct_dependencies(plan)
+        or work.find_reasons_against_closing(plan)
+    ):
         liveness = Liveness.EMPTY
-    elif idle_days >= 7 * DORMANT_WEEKS:
+    elif idle_days >= 7 * DORMANT_AFTER_WEEKS:
         liveness = Liveness.DORMANT
     else:
         liveness = Liveness.LIVE
     return PlanActivity(liveness, progressed_at, planned_at)
 
 
-def find_closed_parts_of_dropped(items: Iterable[IssueId], work: Work) -> set[IssueId]:
-    """Return the closed work of the dropped ``items``. It is no longer in the plan, but still shows its pace."""
-    dropped = (item for item in items if work.end(item) is Status.DROPPED)
-    return {part for item in dropped for part in contained(item, work) if not work.is_open(part)}
+def find_closed_parts_of_dropped_items(items: Iterable[IssueId], work: Work) -> set[IssueId]:
+    """Return the closed work inside those of ``items`` that were dropped.
+
+    That work is no longer in the plan, but it still shows how fast the plan advances.
+    """
+    dropped = (item for item in items if work.get_final_status(item) is Status.DROPPED)
+    return {
+        part
+        for item in dropped
+        for part in find_contained_work(item, work)
+        if not work.is_open(part)
+    }
 
 
-def _collect_items(plan: IssueId, work: Work) -> list[ItemSnapshot]:
-    """Return the work of ``plan``, with the dependencies and pull requests of all that is open in it."""
-    inside = contained(plan, work)
-    items = {*inside, *find_closed_parts_of_dropped(inside, work)}
-    for item in filter(work.is_open, (plan, *inside)):
-        near = work.near(item)
-        items.update(near.closed_by, near.implemented_by)
-        items.update(dependency.item for dependency in work.dependencies(item))
+def _collect_related_items(plan: IssueId, work: Work) -> list[ItemSnapshot]:
+    """Return the work of ``plan``, plus the dependencies and pull requests of the plan and of its work, where open."""
+    contained_items = find_contained_work(plan, work)
+    items = {*contained_items, *find_closed_parts_of_dropped_items(contained_items, work)}
+    for item in filter(work.is_open, (plan, *contained_items)):
+        neighbours = work.get_neighbours(item)
+        items.update(neighbours.closed_by, neighbours.implemented_by)
+        items.update(dependency.item for dependency in work.find_direct_dependencies(item))
     return list(filter(None, map(work.state.items.get, items)))
 
 
-def _progress_times(item: ItemSnapshot, work: Work) -> Iterator[Instant]:
-    """Yield when ``item`` was finished or started. Comments, labels and dropping it are no progress."""
-    if work.end(item.id) is Status.DONE:
+def _find_progress_times(item: ItemSnapshot, work: Work) -> Iterator[Instant]:
+    """Yield the time at which ``item`` was finished or started, if it was.
+
+    A comment, a label or dropping the item does not count as progress.
+    """
+    if work.get_final_status(item.id) is Status.DONE:
         yield work.state.since.get(item.id, item.updated_at)
     elif item.is_open_pull:
         yield item.created_at

@@ -1,4 +1,4 @@
-"""The open issues of one viewer by status, updated incrementally."""
+"""Keeps the open issues that one viewer sees grouped by status, and updates the groups incrementally."""
 
 from bisect import bisect_left, insort
 from collections.abc import Collection, Iterable
@@ -7,93 +7,145 @@ from operator import is_
 
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
-from bot.work.changes import affected, changed, setting, shape
-from bot.work.order import Ranked, Ranker, Sorted, is_backlog, open_items, sort_out
-from bot.work.plan import scope
+from bot.work.changes import (
+    compute_graph_fingerprint,
+    find_affected_items,
+    find_changed_items,
+    get_global_inputs,
+)
+from bot.work.order import (
+    ItemsByStatus,
+    RankedItem,
+    Ranker,
+    find_open_items,
+    group_by_status,
+    is_in_backlog,
+)
+from bot.work.plan import find_remaining_items
 from bot.work.reasons import Status
 from bot.work.status import Work
 
-PLANS = 64
-"""The number of plans whose open items are cached."""
+MAX_CACHED_PLANS = 64
+"""The maximum number of plans whose open items are cached."""
 
 
-class Board:
-    """To update the board, add the items that each new entry touches to ``touched``, then call :meth:`advance`."""
+class StatusBoard:
+    """A cache of one viewer's open issues, grouped by status, with the ready ones ranked.
 
-    def __init__(self, state: State, sees: Collection[RepoId], now: Instant) -> None:
-        self.touched = set[IssueId]()
-        self._sees = sees
-        self._fill(Work(state, sees.__contains__, now))
+    To update the board, add the items that each new log entry touches to ``touched_items``, then call
+    :meth:`advance_to`.
+    """
 
-    def advance(self, state: State, now: Instant) -> None:
-        before = self.work
-        if state is before.state and now // DAY == before.today:
+    def __init__(self, state: State, visible_repos: Collection[RepoId], now: Instant) -> None:
+        self.touched_items = set[IssueId]()
+        self._visible_repos = visible_repos
+        self._rebuild(Work(state, visible_repos.__contains__, now))
+
+    def advance_to(self, state: State, now: Instant) -> None:
+        """Bring the board up to date with ``state`` and the day of ``now``.
+
+        Only the affected items are recomputed, unless the day or an input that concerns every item has
+        changed.
+        """
+        previous_work = self.work
+        if state is previous_work.state and now // DAY == previous_work.today:
             return
-        work = Work(state, self._sees.__contains__, now)
-        touched = self.touched
-        self.touched = set()
-        if work.today != before.today or not all(map(is_, setting(state), setting(before.state))):
-            self._fill(work)
-        elif seeds := changed(touched, before.state, state):
-            work.reuse(before, (item for item, spreads in seeds.items() if spreads))
-            self._update(affected(seeds, partial(shape, work=before), work), work)
+        work = Work(state, self._visible_repos.__contains__, now)
+        touched_items = self.touched_items
+        self.touched_items = set()
+        if work.today != previous_work.today or not all(
+            map(is_, get_global_inputs(state), get_global_inputs(previous_work.state))
+        ):
+            self._rebuild(work)
+        elif changed_items := find_changed_items(touched_items, previous_work.state, state):
+            work.reuse_cache(
+                previous_work,
+                (item for item, affects_others in changed_items.items() if affects_others),
+            )
+            self._update_items(
+                find_affected_items(
+                    changed_items, partial(compute_graph_fingerprint, work=previous_work), work
+                ),
+                work,
+            )
 
-    def sorted(self, plan: IssueId | None = None) -> Sorted:
-        """What :func:`sort_out` gives for the same items. It is valid until the next :meth:`advance`."""
+    def get_items_by_status(self, plan: IssueId | None = None) -> ItemsByStatus:
+        """Return the open items of ``plan``, or the whole backlog, grouped by status.
+
+        The result equals that of :func:`group_by_status` for the same items. It is valid until the next
+        :meth:`advance_to`.
+        """
         if plan is None:
-            return Sorted(self._ready, self._others)
-        if plan not in self._sorted:
-            self._sorted[plan] = self._sort_plan(plan)
-        return self._sorted[plan]
+            return ItemsByStatus(self._ready_items, self._other_statuses)
+        if plan not in self._groups_by_plan:
+            self._groups_by_plan[plan] = self._group_plan_items(plan)
+        return self._groups_by_plan[plan]
 
-    def _sort_plan(self, plan: IssueId) -> Sorted:
-        if plan not in self._scopes:
-            if len(self._scopes) >= PLANS:
-                self._scopes.clear()
-                self._sorted.clear()
-            self._scopes[plan] = scope(plan, self.work)
-        items = self._scopes[plan]
-        ready = sorted((self._ranks[one] for one in items if one in self._ranks), key=Ranked.order)
-        others = (one for one in items if one not in self._ranks)
-        return Sorted(
-            ready, {one: self._others.get(one) or self.work.status(one) for one in others}
+    def _group_plan_items(self, plan: IssueId) -> ItemsByStatus:
+        """Group the open items of ``plan`` by status, reusing the board's ranks and statuses."""
+        if plan not in self._open_items_by_plan:
+            if len(self._open_items_by_plan) >= MAX_CACHED_PLANS:
+                self._open_items_by_plan.clear()
+                self._groups_by_plan.clear()
+            self._open_items_by_plan[plan] = find_remaining_items(plan, self.work)
+        items = self._open_items_by_plan[plan]
+        ready = sorted(
+            (self._ranks[item] for item in items if item in self._ranks),
+            key=RankedItem.get_sort_key,
+        )
+        others = (item for item in items if item not in self._ranks)
+        return ItemsByStatus(
+            ready,
+            {item: self._other_statuses.get(item) or self.work.get_status(item) for item in others},
         )
 
-    def _fill(self, work: Work) -> None:
-        found = sort_out(open_items(work), work)
+    def _rebuild(self, work: Work) -> None:
+        """Recompute the status and rank of every item from ``work``, and clear the caches of plans."""
+        groups = group_by_status(find_open_items(work), work)
         self.work = work
-        self._ready = [*found.ready]
-        self._others = {**found.others}
-        self._ranks = {one.item: one for one in found.ready}
-        self._scopes: dict[IssueId, set[IssueId]] = {}
-        self._sorted: dict[IssueId, Sorted] = {}
+        self._ready_items = [*groups.ready]
+        self._other_statuses = {**groups.others}
+        self._ranks = {rank.item: rank for rank in groups.ready}
+        self._open_items_by_plan: dict[IssueId, set[IssueId]] = {}
+        self._groups_by_plan: dict[IssueId, ItemsByStatus] = {}
 
-    def _update(self, found: dict[IssueId, bool], work: Work) -> None:
-        self._sorted.clear()
-        reshaped = [item for item, differs in found.items() if differs]
-        if reshaped:
-            self._scopes.clear()
+    def _update_items(self, affected_items: dict[IssueId, bool], work: Work) -> None:
+        """Recompute the status and rank of ``affected_items``, and of the items whose rank depends on them."""
+        self._groups_by_plan.clear()
+        restructured_items = [
+            item for item, fingerprint_differs in affected_items.items() if fingerprint_differs
+        ]
+        if restructured_items:
+            self._open_items_by_plan.clear()
         ranker = Ranker(work)
-        for item in {*found, *_earlier(reshaped, self.work), *_earlier(reshaped, work)}:
-            self._others.pop(item, None)
-            if (old := self._ranks.pop(item, None)) is not None:
-                del self._ready[bisect_left(self._ready, old.order(), key=Ranked.order)]
-            if not is_backlog(item, work):
+        for item in {
+            *affected_items,
+            *_find_prerequisites(restructured_items, self.work),
+            *_find_prerequisites(restructured_items, work),
+        }:
+            self._other_statuses.pop(item, None)
+            if (old_rank := self._ranks.pop(item, None)) is not None:
+                del self._ready_items[
+                    bisect_left(
+                        self._ready_items, old_rank.get_sort_key(), key=RankedItem.get_sort_key
+                    )
+                ]
+            if not is_in_backlog(item, work):
                 continue
-            if (status := work.status(item)) is Status.READY:
-                self._ranks[item] = ranker.ranked(item)
-                insort(self._ready, self._ranks[item], key=Ranked.order)
+            if (status := work.get_status(item)) is Status.READY:
+                self._ranks[item] = ranker.rank_item(item)
+                insort(self._ready_items, self._ranks[item], key=RankedItem.get_sort_key)
             else:
-                self._others[item] = status
+                self._other_statuses[item] = status
         self.work = work
 
 
-def _earlier(items: Iterable[IssueId], work: Work) -> set[IssueId]:
-    """All items that ``items`` wait for, transitively. Their ranks depend on ``items``."""
-    found = set[IssueId]()
-    ahead = [*items]
-    while ahead:
-        new = {*work.awaited(ahead.pop())} - found
-        found |= new
-        ahead += new
-    return found
+def _find_prerequisites(items: Iterable[IssueId], work: Work) -> set[IssueId]:
+    """Return all items that ``items`` wait for, directly or indirectly. Their ranks depend on ``items``."""
+    prerequisites = set[IssueId]()
+    to_visit = [*items]
+    while to_visit:
+        new_items = {*work.list_awaited_items(to_visit.pop())} - prerequisites
+        prerequisites |= new_items
+        to_visit += new_items
+    return prerequisites

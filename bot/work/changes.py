@@ -17,144 +17,224 @@ from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId, RepoId
-from bot.work.endings import ending
-from bot.work.plan import find_tied_items
-from bot.work.status import OUTSIDER_DAYS, Work
+from bot.work.endings import get_end_reason
+from bot.work.plan import find_items_tied_to_pull
+from bot.work.status import OUTSIDER_PULL_IDLE_DAYS, Work
 
-_SPREADING = (MARKS, ENTRIES, SERVED, MATCHED, OVERRULED, DIGESTS, WAIVED, BRANCHES, MEMBERS)
-_OWN: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, LAPSES, AGENT_RUNS, *HOLDS)
-TABLES: tuple[FeatureTable[IssueId, Any], ...] = (*_SPREADING, *_OWN)
+_TABLES_AFFECTING_OTHER_ITEMS = (
+    MARKS,
+    ENTRIES,
+    SERVED,
+    MATCHED,
+    OVERRULED,
+    DIGESTS,
+    WAIVED,
+    BRANCHES,
+    MEMBERS,
+)
+"""The tables in which a change to one item's row can affect other items."""
+_TABLES_AFFECTING_ONLY_OWN_ITEM: tuple[FeatureTable[IssueId, Any], ...] = (
+    CLAIMS,
+    LAPSES,
+    AGENT_RUNS,
+    *HOLDS,
+)
+"""The tables in which a change to one item's row affects only that item."""
+WORK_MODEL_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (
+    *_TABLES_AFFECTING_OTHER_ITEMS,
+    *_TABLES_AFFECTING_ONLY_OWN_ITEM,
+)
+"""The feature tables, keyed by item, that are watched for changes to the model of work."""
 
 
-def setting(state: State) -> tuple[object, ...]:
-    """The parts of the state that may affect every item. Compare them by identity."""
+def get_global_inputs(state: State) -> tuple[object, ...]:
+    """Return the parts of the state that may affect every item. Compare them by identity."""
     return state.repositories, state.policy, state.files, TRACKED.of(state)
 
 
-def touched(before: State, payload: Payload | None) -> Iterable[IssueId]:
-    """The items that an entry may change, besides the other ends of their links."""
+def find_touched_items(before: State, payload: Payload | None) -> Iterable[IssueId]:
+    """Return the items that the log entry with ``payload`` may change, not counting the other ends of their links."""
     if isinstance(payload, Decided) and payload.facts:
-        return filter(None, (keys.parse_item_key(one.key) for one in payload.based_on))
+        return filter(None, (keys.parse_item_key(read.key) for read in payload.based_on))
     pending = before.outbox.get(payload.action) if isinstance(payload, Done) else None
     return () if pending is None else (pending.action.item,)
 
 
-def changed(items: Iterable[IssueId], before: State, after: State) -> dict[IssueId, bool]:
-    """The ``items`` whose inputs to the model differ, and both ends of their changed links.
+def find_changed_items(
+    items: Iterable[IssueId], before: State, after: State
+) -> dict[IssueId, bool]:
+    """Return those of ``items`` whose inputs to the model of work have changed, and both ends of their changed links.
 
-    Each maps to whether the change can affect other items. A claim cannot.
+    Each item maps to whether its change can affect other items. A changed claim, for example, cannot.
     """
-    found = dict[IssueId, bool]()
-    links = before.links is not after.links
+    changed_items = dict[IssueId, bool]()
+    have_links_changed = before.links is not after.links
     for item in items:
         key = keys.item_key(item)
         if before.version(key) == after.version(key):
             continue
-        if _facts(item, before) != _facts(item, after):
-            found[item] = True
-        elif any(one.of(before).get(item) != one.of(after).get(item) for one in _OWN):
-            found.setdefault(item, False)
-        if not links:
+        if _collect_inputs_affecting_others(item, before) != _collect_inputs_affecting_others(
+            item, after
+        ):
+            changed_items[item] = True
+        elif any(
+            table.of(before).get(item) != table.of(after).get(item)
+            for table in _TABLES_AFFECTING_ONLY_OWN_ITEM
+        ):
+            changed_items.setdefault(item, False)
+        if not have_links_changed:
             continue
         for state in (before, after):
             for link in state.links_of.get(item, ()):
                 if before.links.get(link) is not after.links.get(link):
-                    found[link.source] = found[link.target] = True
-    return found
+                    changed_items[link.source] = changed_items[link.target] = True
+    return changed_items
 
 
-def _facts(item: IssueId, state: State) -> object:
-    tables = [table.of(state).get(item) for table in _SPREADING]
+def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
+    """Return a comparable value of the stored data of ``item`` whose change can affect other items."""
+    rows = [table.of(state).get(item) for table in _TABLES_AFFECTING_OTHER_ITEMS]
     statements = (state.statements[origin] for origin in state.origins_of.get(item, ()))
-    blocking = [statement for statement in statements if statement.blockers]
-    return _face(item, state), tables, (item, BLOCKED_LABEL) in state.own, blocking
+    blocking_statements = [statement for statement in statements if statement.blockers]
+    return (
+        _collect_basic_fields(item, state),
+        rows,
+        (item, BLOCKED_LABEL) in state.own,
+        blocking_statements,
+    )
 
 
-def _face(item: IssueId, state: State) -> object:
-    known = state.items.get(item)
-    return known and (
-        known.state,
-        known.title,
-        moved_at(known, state) // DAY,
+def _collect_basic_fields(item: IssueId, state: State) -> object:
+    """Return the item's state, title, day of last activity and time of last state change, or None if it is unknown."""
+    snapshot = state.items.get(item)
+    return snapshot and (
+        snapshot.state,
+        snapshot.title,
+        moved_at(snapshot, state) // DAY,
         state.since.get(item),
     )
 
 
-def shown(item: IssueId, work: Work) -> object:
-    """What a list of work says about ``item``, besides its :func:`shape`."""
-    return _face(item, work.state), work.standing(item)
+def compute_display_fingerprint(item: IssueId, work: Work) -> object:
+    """Return a comparable value of what a list of work shows about ``item``.
+
+    It leaves out what :func:`compute_graph_fingerprint` covers.
+    """
+    return _collect_basic_fields(item, work.state), work.explain_status(item)
 
 
-def shape(item: IssueId, work: Work) -> object:
-    """Everything about ``item`` that the status or rank of another item can depend on."""
+def compute_graph_fingerprint(item: IssueId, work: Work) -> object:
+    """Return a comparable value of everything about ``item`` that the status or rank of another item can depend on."""
     state = work.state
-    near = work.near(item)
-    known = state.items.get(item)
+    neighbours = work.get_neighbours(item)
+    snapshot = state.items.get(item)
     return (
-        known and (known.kind, ending(item, state), marked(item, state).marks.priority),
-        known and known.is_open_pull and work.idle_days(item) < OUTSIDER_DAYS,
-        (work.original(item), ending(work.original(item), state), [*near.originals]),
-        (work.ancestors(item), [*work.wholes(item)], work.dropped_parents(item)),
-        (work.predecessors(item), [*work.stated_parents(item)], find_tied_items(item, work)),
-        (work.needs(item), work.dependencies(item), work.unmet(item)),
-        ([*work.references(item)], work.unresolved(item)),
-        (ENTRIES.of(state).get(item), work.entries(item), BRANCHES.of(state).get(item)),
-        (work.blockers(item), _list_joined_runs(item, work)),
+        snapshot
+        and (snapshot.kind, get_end_reason(item, state), marked(item, state).marks.priority),
+        snapshot and snapshot.is_open_pull and work.count_idle_days(item) < OUTSIDER_PULL_IDLE_DAYS,
+        (
+            work.resolve_duplicate(item),
+            get_end_reason(work.resolve_duplicate(item), state),
+            [*neighbours.originals],
+        ),
+        (
+            work.find_ancestors(item),
+            [*work.find_containing_items(item)],
+            work.find_dropped_ancestors(item),
+        ),
+        (
+            work.find_predecessors(item),
+            [*work.find_stated_parents(item)],
+            find_items_tied_to_pull(item, work),
+        ),
+        (
+            work.find_stated_dependencies(item),
+            work.find_direct_dependencies(item),
+            work.find_unmet_dependencies(item),
+        ),
+        ([*work.find_blocker_references(item)], work.list_unresolved_references(item)),
+        (ENTRIES.of(state).get(item), work.list_entries(item), BRANCHES.of(state).get(item)),
+        (work.find_blockers(item), _list_joined_runs(item, work)),
     )
 
 
 def _list_joined_runs(item: IssueId, work: Work) -> list[IssueId]:
-    """List the plans whose joint run has all open work of ``item``."""
+    """List the plans whose joint run contains all open work of ``item``."""
     if not (members := MEMBERS.of(work.state)):
         return []
-    plans = {members[piece].plan for piece in work.list_pieces(item) if piece in members}
-    return sorted(plan for plan in plans if work.has_joined(item, plan))
+    plans = {members[piece].plan for piece in work.list_leaf_items(item) if piece in members}
+    return sorted(plan for plan in plans if work.has_joined_run(item, plan))
 
 
-def affected(
-    seeds: Mapping[IssueId, bool], before: Callable[[IssueId], object], work: Work
+def find_affected_items(
+    changed_items: Mapping[IssueId, bool],
+    get_old_fingerprint: Callable[[IssueId], object],
+    work: Work,
 ) -> dict[IssueId, bool]:
-    """The items whose status may differ after ``seeds`` have :func:`changed`, each with whether its shape differs.
+    """Return the items whose status may be different now that ``changed_items`` have changed.
 
-    ``before`` returns the earlier :func:`shape` of an item.
+    ``changed_items`` comes from :func:`find_changed_items`. Each item of the result maps to whether its
+    :func:`compute_graph_fingerprint` differs. ``get_old_fingerprint`` returns the fingerprint that an item
+    had before the change.
     """
-    found: dict[IssueId, bool] = {}
-    ahead = [item for item, spreads in seeds.items() if spreads]
-    while ahead:
-        if (item := ahead.pop()) not in found and work.sees(item.repo):
-            found[item] = before(item) != shape(item, work)
-            if found[item]:
-                ahead += _neighbours(item, work)
-    return {item: False for item in seeds if work.sees(item.repo)} | found
+    affected_items: dict[IssueId, bool] = {}
+    to_visit = [item for item, affects_others in changed_items.items() if affects_others]
+    while to_visit:
+        if (item := to_visit.pop()) not in affected_items and work.sees(item.repo):
+            affected_items[item] = get_old_fingerprint(item) != compute_graph_fingerprint(
+                item, work
+            )
+            if affected_items[item]:
+                to_visit += _find_directly_affected_items(item, work)
+    return {item: False for item in changed_items if work.sees(item.repo)} | affected_items
 
 
-def _neighbours(item: IssueId, work: Work) -> Iterator[IssueId]:
-    near = work.near(item)
-    for ends in (near.parents, near.parts, near.serves, near.served_by, near.named, near.named_by):
+def _find_directly_affected_items(item: IssueId, work: Work) -> Iterator[IssueId]:
+    """Yield the items whose status may change directly when the graph fingerprint of ``item`` changes."""
+    neighbours = work.get_neighbours(item)
+    for ends in (
+        neighbours.parents,
+        neighbours.parts,
+        neighbours.serves,
+        neighbours.served_by,
+        neighbours.named,
+        neighbours.named_by,
+    ):
         yield from ends
-    for ends in (near.originals, near.duplicates, near.closes, near.closed_by):
+    for ends in (
+        neighbours.originals,
+        neighbours.duplicates,
+        neighbours.closes,
+        neighbours.closed_by,
+    ):
         yield from ends
-    if near.duplicates:
-        yield from work.heirs(item)
-    yield from (*near.implements, *near.implemented_by)
+    if neighbours.duplicates:
+        yield from work.list_inheriting_parts(item)
+    yield from (*neighbours.implements, *neighbours.implemented_by)
     member = MEMBERS.of(work.state).get(item)
     yield from list_members(member.pull if member and member.pull else item, work.state)
-    for one in work.stood_for(item):
-        for waiting in work.followers(one):
+    for alias in work.list_item_and_duplicates(item):
+        for dependent in work.find_possible_dependents(alias):
             # Whether the parts of a dependent are blocked also depends on what ``item`` belongs to.
-            yield from (waiting, *work.heirs(waiting))
-    yield from (end for link in near.unconfirmed for end in (link.source, link.target))
+            yield from (dependent, *work.list_inheriting_parts(dependent))
+    yield from (end for link in neighbours.unconfirmed for end in (link.source, link.target))
 
 
-def list_sources(item: IssueId, work: Work) -> list[RepoId]:
-    """List the repositories of ``item``, of its plans and pull requests, and of what it or a plan depends on.
+def list_source_repositories(item: IssueId, work: Work) -> list[RepoId]:
+    """List the repositories of ``item``, of its plans and pull requests, and of the dependencies of it and its plans.
 
     A dependency that is done counts too, since it may have been reopened.
     """
     if item not in work.state.items or not work.is_linked(item):
         return [item.repo]
-    near = work.near(item)
-    related = [item, *work.ancestors(item), *work.wholes(item), *near.named_by, *near.closed_by]
-    for dependency in work.paths_to_dependencies(item):
+    neighbours = work.get_neighbours(item)
+    related = [
+        item,
+        *work.find_ancestors(item),
+        *work.find_containing_items(item),
+        *neighbours.named_by,
+        *neighbours.closed_by,
+    ]
+    for dependency in work.find_own_and_inherited_dependencies(item):
         related += [dependency.item, dependency.named]
     return [*dict.fromkeys(other.repo for other in related)]

@@ -1,4 +1,4 @@
-"""Which issues the merge of a pull request closes, and who does that."""
+"""Determines which issues are closed when a pull request is merged, and whether GitHub or ecos closes them."""
 
 from collections.abc import Callable
 from enum import Enum
@@ -15,20 +15,28 @@ from bot.work.graph import Graph
 
 
 class Closer(Enum):
+    """Who closes an issue when a pull request is merged, or why nobody does."""
+
     GITHUB = "github"
     ECOS = "ecos"
     SIDE_BRANCH = "side-branch"
-    """This value and the following ones are reasons why the issue stays open."""
+    """The pull request does not target the default branch.
+
+    This member and the following ones are reasons why the issue stays open.
+    """
     PLAN = "plan"
+    """The issue is a master issue, or still has open work."""
     WORDS = "words"
+    """GitHub does not recognize the closing words, and ecos may not close issues in that repository."""
 
     @property
-    def closes(self) -> bool:
+    def closes_issue(self) -> bool:
+        """Whether the merge leads to the issue being closed."""
         return self in (Closer.GITHUB, Closer.ECOS)
 
 
-class Model(Protocol):
-    """What this file needs of ``Work``."""
+class ClosingModel(Protocol):
+    """The part of ``Work`` that this module needs."""
 
     state: State
 
@@ -38,64 +46,86 @@ class Model(Protocol):
     @property
     def masters(self) -> frozenset[IssueId]: ...
 
-    def open_work(self, item: IssueId) -> tuple[IssueId, ...]: ...
+    def find_open_work(self, item: IssueId) -> tuple[IssueId, ...]: ...
 
 
-def closings(pull: IssueId, work: Model) -> dict[IssueId, Closer]:
-    """The open issues that the description of ``pull`` closes, whose holder named it in ``done``, or that joined it.
+def determine_issue_closers(pull: IssueId, work: ClosingModel) -> dict[IssueId, Closer]:
+    """Map each open issue that ``pull`` is meant to close to who closes it on merge, or to why it stays open.
 
-    Empty while its branches are unknown. Statements that an earlier version of ecos read are left out.
+    These are the issues that the description of ``pull`` closes, those whose claim holder named ``pull`` in
+    ``done``, and those that joined ``pull`` in a joint run. The result is empty while the branches of
+    ``pull`` are unknown. Statements that an earlier version of ecos read are left out.
     """
     state = work.state
     branches = BRANCHES.of(state).get(pull)
     statement = state.statements.get(Origin(pull))
     if branches is None:
         return {}
-    found: dict[IssueId, Closer] = {}
+    closers: dict[IssueId, Closer] = {}
     stated_evidence = statement.evidence if statement else ()
-    for one in stated_evidence:
-        issue = one.link.target
-        if one.keyword is None or one.link.source != pull or not _is_open_issue(issue, work):
+    for evidence in stated_evidence:
+        issue = evidence.link.target
+        if (
+            evidence.keyword is None
+            or evidence.link.source != pull
+            or not _is_visible_open_issue(issue, work)
+        ):
             continue
         if branches.base:
-            found[issue] = Closer.SIDE_BRANCH
-        elif one.keyword:
-            found[issue] = Closer.GITHUB
+            closers[issue] = Closer.SIDE_BRANCH
+        elif evidence.keyword:
+            closers[issue] = Closer.GITHUB
         else:
-            found[issue] = closer_by_words(issue, work)
+            closers[issue] = determine_closer_without_keyword(issue, work)
     for issue in closed_by(pull, state):
-        promised = is_promised(Link(pull, Relation.CLOSES, issue), state)
-        if promised and _is_open_issue(issue, work) and found.get(issue) is not Closer.GITHUB:
-            found[issue] = Closer.ECOS
-    found = {
-        issue: by
-        for issue, by in found.items()
+        was_reported_done = is_promised(Link(pull, Relation.CLOSES, issue), state)
+        if (
+            was_reported_done
+            and _is_visible_open_issue(issue, work)
+            and closers.get(issue) is not Closer.GITHUB
+        ):
+            closers[issue] = Closer.ECOS
+    closers = {
+        issue: closer
+        for issue, closer in closers.items()
         if state.links[Link(pull, Relation.CLOSES, issue)].stands
     }
     for issue in list_members(pull, state):
-        if _is_open_issue(issue, work):
-            found.setdefault(issue, Closer.SIDE_BRANCH if branches.base else Closer.ECOS)
-    return found
+        if _is_visible_open_issue(issue, work):
+            closers.setdefault(issue, Closer.SIDE_BRANCH if branches.base else Closer.ECOS)
+    return closers
 
 
 def list_issues_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:
-    """List the issues that ``pull`` is said to close, also by an author without rights. It waits for their blockers."""
-    near = graph.near(pull)
-    own = (link for link in near.unconfirmed if link.source == pull)
+    """List the issues that ``pull`` is said to close, even if only an author without triage rights says so.
+
+    The pull request waits for the blockers of these issues.
+    """
+    neighbours = graph.get_neighbours(pull)
+    unconfirmed_links = (link for link in neighbours.unconfirmed if link.source == pull)
     return sorted(
-        {*near.closes, *(link.target for link in own if link.relation is Relation.CLOSES)}
+        {
+            *neighbours.closes,
+            *(link.target for link in unconfirmed_links if link.relation is Relation.CLOSES),
+        }
     )
 
 
-def closer_by_words(issue: IssueId, work: Model) -> Closer:
-    """Who closes ``issue`` if a description says so in words that GitHub does not recognize."""
-    home = work.state.repositories[issue.repo]
-    if issue in work.masters or work.open_work(issue):
+def determine_closer_without_keyword(issue: IssueId, work: ClosingModel) -> Closer:
+    """Return who closes ``issue`` if a description asks for that in words that GitHub does not recognize."""
+    repository = work.state.repositories[issue.repo]
+    if issue in work.masters or work.find_open_work(issue):
         return Closer.PLAN
-    allowed = home.installation is not None and closes_issues(work.state, home.snapshot)
-    return Closer.ECOS if allowed else Closer.WORDS
+    may_close = repository.installation is not None and closes_issues(
+        work.state, repository.snapshot
+    )
+    return Closer.ECOS if may_close else Closer.WORDS
 
 
-def _is_open_issue(item: IssueId, work: Model) -> bool:
-    known = work.state.items.get(item) if work.sees(item.repo) else None
-    return known is not None and known.kind is ItemKind.ISSUE and known.state is ItemState.OPEN
+def _is_visible_open_issue(item: IssueId, work: ClosingModel) -> bool:
+    snapshot = work.state.items.get(item) if work.sees(item.repo) else None
+    return (
+        snapshot is not None
+        and snapshot.kind is ItemKind.ISSUE
+        and snapshot.state is ItemState.OPEN
+    )

@@ -1,4 +1,4 @@
-"""What each item waits for: by statements, through its parents, and by the order of a plan."""
+"""Determines what each item waits for: stated dependencies, those of its parents, and those from a plan's order."""
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
@@ -10,257 +10,365 @@ from bot.state.feature_tables.plans import OVERRULED
 from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
-from bot.work.endings import ending, is_done, is_dropped
-from bot.work.graph import Graph, own_proofs, reached
-from bot.work.reasons import STATUS_OF, Status
+from bot.work.endings import get_end_reason, is_done, is_dropped
+from bot.work.graph import Graph, find_reachable, list_proofs_from_source
+from bot.work.reasons import STATUS_BY_REASON, Status
 from bot.work.references import (
     BlockerReference,
     is_text_waived,
-    read_references,
+    read_blocker_references,
 )
 
 
 @dataclass(frozen=True, slots=True)
 class Dependency:
-    """``of`` depends on ``item``, or on its duplicate ``named``. ``link`` has the evidence for that."""
+    """The dependency of one item on another, with the link that is the evidence for it."""
 
     of: IssueId
+    """The item that has the dependency, and so waits."""
     item: IssueId
+    """The item that is waited for."""
     named: IssueId
+    """The item that was actually named: ``item`` itself, or a duplicate of it."""
     link: Link
+    """The link that holds the evidence for the dependency."""
     order: Span | None = None
-    """The words of the plan, if only its order says so. That keeps work from being ready, and holds no gate."""
+    """The words of the plan, if the dependency follows only from the plan's order.
+
+    Such a dependency keeps work from being ready, but does not hold up a pull request's dependency check.
+    """
 
     @property
-    def listed_in(self) -> IssueId | None:
+    def stating_plan(self) -> IssueId | None:
         """The plan whose entry states the dependency, if any."""
         ends = {self.link.source, self.link.target} - {self.named, self.of}
         return ends.pop() if ends else None
 
 
 class DependencyGraph(Graph):
-    """The graph together with how its items ended, and so with their blockers."""
+    """The graph of work, extended by how each item ended, and so by which items block which."""
 
     def __init__(self, state: State, sees: Callable[[RepoId], bool]) -> None:
         super().__init__(state, sees)
         self._dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
-        self._unmet: dict[IssueId, tuple[Dependency, ...]] = {}
+        self._unmet_dependencies: dict[IssueId, tuple[Dependency, ...]] = {}
         self._references: dict[IssueId, tuple[BlockerReference, ...]] = {}
-        self._ends: dict[IssueId, Status | None] = {}
+        self._final_statuses: dict[IssueId, Status | None] = {}
 
     @property
-    def consulted(self) -> Collection[IssueId]:
-        """The items that the answers so far depend on."""
-        return self._near.keys() | self._ends
+    def consulted_items(self) -> Collection[IssueId]:
+        """The items that were read for the queries so far, and on which their results therefore depend."""
+        return self._neighbours.keys() | self._final_statuses
 
-    def end(self, item: IssueId) -> Status | None:
-        """Done or dropped, if ``item`` has an :func:`ending`. It reads no links, so it is faster than the status."""
-        if item not in self._ends:
-            why = ending(item, self.state)
-            self._ends[item] = STATUS_OF[why] if why else None
-        return self._ends[item]
+    def get_final_status(self, item: IssueId) -> Status | None:
+        """Return ``DONE`` or ``DROPPED`` if ``item`` has ended according to :func:`get_end_reason`, and otherwise None.
+
+        It reads no links, so it is faster than computing the full status.
+        """
+        if item not in self._final_statuses:
+            end_reason = get_end_reason(item, self.state)
+            self._final_statuses[item] = STATUS_BY_REASON[end_reason] if end_reason else None
+        return self._final_statuses[item]
 
     def is_open(self, item: IssueId) -> bool:
-        known = self.state.items.get(item)
-        return known is not None and known.state is ItemState.OPEN
+        snapshot = self.state.items.get(item)
+        return snapshot is not None and snapshot.state is ItemState.OPEN
 
-    def original(self, item: IssueId) -> IssueId:
-        """The original of an item that was closed as a duplicate; for any other item, the item itself."""
-        if self.end(item) is not Status.DROPPED:
+    def resolve_duplicate(self, item: IssueId) -> IssueId:
+        """Return the original of ``item`` if it was closed as a duplicate, and otherwise ``item`` itself."""
+        if self.get_final_status(item) is not Status.DROPPED:
             return item
-        at = item
+        current = item
         seen = {item}
-        while (originals := self.near(at).originals) and is_dropped(at, self.state):
-            at = min(originals)
-            if at in seen:
+        while (originals := self.get_neighbours(current).originals) and is_dropped(
+            current, self.state
+        ):
+            current = min(originals)
+            if current in seen:
                 return item
-            seen.add(at)
-        return at
+            seen.add(current)
+        return current
 
-    def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
-        """As in the graph, and above an ancestor that was closed as a duplicate also its original."""
-        found = super().ancestors(item)
-        queue = [*found]
-        for whole in queue:
-            original = self.original(whole)
-            if original != item and original not in found:
-                above = {original: whole, **super().ancestors(original)}
-                new = {up: below for up, below in above.items() if up != item and up not in found}
-                found = {**found, **new}
-                queue += new
-        return found
+    def find_ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
+        """Return the ancestors of ``item``, nearest first, each mapped to the child through which it is reached.
 
-    def heirs(self, item: IssueId) -> list[IssueId]:
-        """The items that inherit blockers directly from ``item``: its parts, and those of its duplicates."""
-        return [part for whole in self.stood_for(item) for part in self.parts(whole)]
+        Unlike in ``Graph``, the original of an ancestor that was closed as a duplicate counts as an ancestor
+        too.
+        """
+        ancestors = super().find_ancestors(item)
+        queue = [*ancestors]
+        for ancestor in queue:
+            original = self.resolve_duplicate(ancestor)
+            if original != item and original not in ancestors:
+                original_and_ancestors = {original: ancestor, **super().find_ancestors(original)}
+                new_ancestors = {
+                    parent: child
+                    for parent, child in original_and_ancestors.items()
+                    if parent != item and parent not in ancestors
+                }
+                ancestors = {**ancestors, **new_ancestors}
+                queue += new_ancestors
+        return ancestors
 
-    def dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
-        """The direct dependencies of ``item``, done or not. A part never waits for its ancestors."""
-        if (known := self._dependencies.get(item)) is None:
-            stated = self._resolved(item, self.needs(item))
-            known = self._dependencies[item] = (*stated, *self._infer_dependencies(item))
-        return known
+    def list_inheriting_parts(self, item: IssueId) -> list[IssueId]:
+        """List the items that inherit blockers directly from ``item``: its parts, and the parts of its duplicates."""
+        return [
+            part
+            for parent in self.list_item_and_duplicates(item)
+            for part in self.find_parts(parent)
+        ]
+
+    def find_direct_dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
+        """Return the direct dependencies of ``item``, whether or not they are done. A part never waits for
+        its ancestors.
+        """
+        if (dependencies := self._dependencies.get(item)) is None:
+            stated = self._resolve_dependencies(item, self.find_stated_dependencies(item))
+            dependencies = self._dependencies[item] = (*stated, *self._infer_dependencies(item))
+        return dependencies
 
     def _infer_dependencies(self, item: IssueId) -> Iterator[Dependency]:
-        """Yield what the order of a plan puts before ``item``. A dropped item is skipped, for those before it."""
-        ahead = sorted(self.predecessors(item).items())
-        if not ahead:
+        """Yield a dependency on each item that the order of a plan puts right before ``item``.
+
+        A dropped item is skipped, and the items before it take its place.
+        """
+        candidates = sorted(self.find_predecessors(item).items())
+        if not candidates:
             return
         # An inference gives way to `/ecos unlink`, and to any statement about the two items.
         overruled = OVERRULED.of(self.state).get(item, ())
-        seen = {item, *overruled, *self.needs(item), *self.needed_by(item), *self.ancestors(item)}
-        for named, precedence in ahead:
-            target = self.original(named)
+        seen = {
+            item,
+            *overruled,
+            *self.find_stated_dependencies(item),
+            *self.find_stated_dependents(item),
+            *self.find_ancestors(item),
+        }
+        for named, precedence in candidates:
+            target = self.resolve_duplicate(named)
             if named in seen or target in seen:
                 continue
             seen.update((named, target))
-            if self.end(target) is Status.DROPPED:
-                ahead += sorted(self.predecessors(named).items())
+            if self.get_final_status(target) is Status.DROPPED:
+                candidates += sorted(self.find_predecessors(named).items())
             else:
                 yield Dependency(item, target, named, precedence.link, precedence.words)
 
-    def followers(self, item: IssueId) -> set[IssueId]:
-        """The items that may have ``item`` among their direct :meth:`dependencies`."""
+    def find_possible_dependents(self, item: IssueId) -> set[IssueId]:
+        """Return the items that may have ``item`` among their direct dependencies."""
 
-        def find_next(earlier: IssueId) -> Iterable[IssueId]:
-            passes_on = earlier == item or self.end(earlier) is Status.DROPPED
-            return self.successors(earlier) if passes_on else ()
+        def find_next_items(earlier: IssueId) -> Iterable[IssueId]:
+            should_continue = earlier == item or self.get_final_status(earlier) is Status.DROPPED
+            return self.find_successors(earlier) if should_continue else ()
 
-        return {*self.needed_by(item), *reached(item, find_next)}
+        return {*self.find_stated_dependents(item), *find_reachable(item, find_next_items)}
 
-    def _resolved(self, item: IssueId, needs: Mapping[IssueId, Link]) -> tuple[Dependency, ...]:
-        if not needs:
+    def _resolve_dependencies(
+        self, item: IssueId, stated_links: Mapping[IssueId, Link]
+    ) -> tuple[Dependency, ...]:
+        """Turn the ``stated_links`` of ``item`` into dependencies, replacing each duplicate by its original.
+
+        Left out are the item itself, the ancestors that it never waits for, and items for which an
+        alternative is done.
+        """
+        if not stated_links:
             return ()
-        wholes = self._exempt(item)
-        found = dict[IssueId, Dependency]()
-        required = (other for other in needs if not self._is_spared(item, other, needs[other]))
+        exempt_ancestors = self._find_exempt_ancestors(item)
+        dependencies = dict[IssueId, Dependency]()
+        required = (
+            other
+            for other in stated_links
+            if not self._is_replaced_by_alternative(item, other, stated_links[other])
+        )
         for named in sorted(required):
-            target = self.original(named)
-            if target != item and target not in wholes and (named == target or target not in found):
-                found[target] = Dependency(item, target, named, needs[named])
-        return tuple(found.values())
+            target = self.resolve_duplicate(named)
+            if (
+                target != item
+                and target not in exempt_ancestors
+                and (named == target or target not in dependencies)
+            ):
+                dependencies[target] = Dependency(item, target, named, stated_links[named])
+        return tuple(dependencies.values())
 
-    def _is_spared(self, item: IssueId, named: IssueId, link: Link) -> bool:
-        """Whether ``named`` is not done, but each text in which ``item`` needs it names an alternative that is."""
+    def _is_replaced_by_alternative(self, item: IssueId, named: IssueId, link: Link) -> bool:
+        """Return whether ``item`` need not wait for ``named`` because an alternative to it is done.
+
+        That is so if ``named`` is not done itself, but every text in which ``item`` needs it names an
+        alternative that is done.
+        """
         if link.relation is Relation.DEPENDS_ON and link.source == item:
             return self._has_done_alternative(link, item)
-        for _, entry in self.entries_for(item):
-            choices = (group for group in entry.alternatives if named in group)
-            others = (other for group in choices for other in group if self.sees(other.repo))
-            if named in entry.requires and not any(map(self._counts_as_done, others)):
+        for _, entry in self.find_entries_for_item(item):
+            alternative_groups = (group for group in entry.alternatives if named in group)
+            alternatives = (
+                other for group in alternative_groups for other in group if self.sees(other.repo)
+            )
+            if named in entry.requires and not any(map(self._counts_as_done, alternatives)):
                 return False
-        own = self.near(item).needs.get(named)
-        return self._has_done_alternative(own, item) if own else not self._counts_as_done(named)
+        direct_link = self.get_neighbours(item).needs.get(named)
+        return (
+            self._has_done_alternative(direct_link, item)
+            if direct_link
+            else not self._counts_as_done(named)
+        )
 
     def _has_done_alternative(self, link: Link, item: IssueId) -> bool:
+        """Return whether the target of ``link`` is not done, but every text that states the link offers a
+        done alternative.
+        """
         record = self.state.links[link]
-        if not any(one.either for one in record.proofs) or record.by_deed:
+        if not any(proof.either for proof in record.proofs) or record.by_deed:
             return False
-        done = {
+        done_alternatives = {
             (proof.origin, proof.either)
             for other in self.state.links_of[item]
             if other.relation is link.relation and other.source == item
-            if self.sees(other.target.repo) and is_done(self.original(other.target), self.state)
+            if self.sees(other.target.repo)
+            and is_done(self.resolve_duplicate(other.target), self.state)
             for proof in self.state.links[other].live
             if proof.either
         }
-        proofs = (*record.weighty, *own_proofs(link, self.state))
-        needless = all((one.origin, one.either) in done for one in proofs)
-        return needless and not is_done(self.original(link.target), self.state)
+        proofs = (*record.weighty, *list_proofs_from_source(link, self.state))
+        has_alternative_everywhere = all(
+            (proof.origin, proof.either) in done_alternatives for proof in proofs
+        )
+        return has_alternative_everywhere and not is_done(
+            self.resolve_duplicate(link.target), self.state
+        )
 
-    def _exempt(self, item: IssueId) -> Collection[IssueId]:
-        """The ancestors that ``item`` never waits for.
+    def _find_exempt_ancestors(self, item: IssueId) -> Collection[IssueId]:
+        """Return the ancestors that ``item`` never waits for, even if a dependency on them is stated.
 
-        A pull request has none unless its own description says "Part of". Otherwise a comment could make its check
-        pass. An ancestor that is only inferred cancels no dependency."""
-        known = self.state.items.get(item)
+        A pull request has none unless its own description says "Part of". Otherwise a comment could make its
+        check pass. An ancestor that is only inferred cancels no dependency.
+        """
+        snapshot = self.state.items.get(item)
         origin = Origin(item)
-        if known is not None and known.kind is ItemKind.PULL_REQUEST:
-            links = (self.state.links[one] for one in self.near(item).parents.values())
-            return self.ancestors(item) if any(one.confirmed_at(origin) for one in links) else ()
-        inferred = super().ancestors(item).keys() - {*reached(item, self.stated_parents)}
-        return self.ancestors(item).keys() - inferred
+        if snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST:
+            parent_records = (
+                self.state.links[link] for link in self.get_neighbours(item).parents.values()
+            )
+            return (
+                self.find_ancestors(item)
+                if any(record.confirmed_at(origin) for record in parent_records)
+                else ()
+            )
+        inferred = super().find_ancestors(item).keys() - {
+            *find_reachable(item, self.find_stated_parents)
+        }
+        return self.find_ancestors(item).keys() - inferred
 
-    def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
-        """The :meth:`unmet` dependencies of an open item; none for a closed one."""
-        return self.unmet(item) if self.is_open(item) else ()
+    def find_blockers(self, item: IssueId) -> tuple[Dependency, ...]:
+        """Return the unmet dependencies of ``item`` if it is open. A closed item has no blockers."""
+        return self.find_unmet_dependencies(item) if self.is_open(item) else ()
 
     def is_blocked(self, item: IssueId) -> bool:
-        """Whether ``item`` has a blocker, resolved or not. It may be on hold as well."""
-        return bool(self.blockers(item) or self.unresolved(item))
+        """Return whether ``item`` has a blocker, or an unresolved reference to one. The item may be on hold as well."""
+        return bool(self.find_blockers(item) or self.list_unresolved_references(item))
 
-    def unresolved(self, item: IssueId) -> list[BlockerReference]:
-        """The :meth:`references` of an open item that this viewer cannot resolve, unless they are waived."""
+    def list_unresolved_references(self, item: IssueId) -> list[BlockerReference]:
+        """List the references to blockers of ``item`` that this viewer cannot resolve to an item.
+
+        Waived references are left out, and an item that is not open has none.
+        """
         if not self.is_open(item):
             return []
         return [
             reference
-            for reference in self.references(item)
+            for reference in self.find_blocker_references(item)
             if reference.is_unresolved(self.sees)
             and not is_text_waived(item, reference.origin, self.state)
         ]
 
-    def references(self, item: IssueId) -> Iterator[BlockerReference]:
-        """The references to blockers of ``item`` and of its open ancestors that some viewer cannot resolve."""
-        ancestors = filter(self.is_open, self.ancestors(item)) if self.is_linked(item) else ()
-        for holder in (item, *ancestors):
-            if holder not in self._references:
-                self._references[holder] = tuple(
-                    read_references(holder, self, self._counts_as_done)
+    def find_blocker_references(self, item: IssueId) -> Iterator[BlockerReference]:
+        """Yield the references to blockers of ``item`` and of its open ancestors that some viewer cannot resolve."""
+        ancestors = filter(self.is_open, self.find_ancestors(item)) if self.is_linked(item) else ()
+        for dependent in (item, *ancestors):
+            if dependent not in self._references:
+                self._references[dependent] = tuple(
+                    read_blocker_references(dependent, self, self._counts_as_done)
                 )
-            yield from self._references[holder]
+            yield from self._references[dependent]
 
     def _counts_as_done(self, item: IssueId) -> bool:
-        return is_done(self.original(item), self.state)
+        """Return whether ``item`` is done or, if it was closed as a duplicate, whether its original is done."""
+        return is_done(self.resolve_duplicate(item), self.state)
 
-    def unmet(self, item: IssueId) -> tuple[Dependency, ...]:
-        """The dependencies of ``item`` and of its open ancestors that are neither done nor waived."""
-        if (known := self._unmet.get(item)) is None:
-            needed = self._inherited(item)
-            known = self._unmet[item] = tuple(one for one in needed if self.holds_up(item, one))
-        return known
+    def find_unmet_dependencies(self, item: IssueId) -> tuple[Dependency, ...]:
+        """Return the dependencies of ``item`` and of its open ancestors that are neither done nor waived."""
+        if (unmet := self._unmet_dependencies.get(item)) is None:
+            dependencies = self._list_distinct_dependencies(item)
+            unmet = self._unmet_dependencies[item] = tuple(
+                dependency for dependency in dependencies if self.is_blocked_by(item, dependency)
+            )
+        return unmet
 
-    def paths_to_dependencies(self, item: IssueId) -> Iterator[Dependency]:
-        """The dependencies of ``item``, then of its ancestors. An ancestor's own work blocks none of its parts."""
-        yield from self.dependencies(item)
-        wholes = self.ancestors(item)
-        for whole in filter(self.is_open, wholes):
-            for needed in self.dependencies(whole):
-                inside = whole in self.ancestors(needed.item) or whole in self.wholes(needed.item)
-                if not inside and needed.item not in wholes:
-                    yield needed
+    def find_own_and_inherited_dependencies(self, item: IssueId) -> Iterator[Dependency]:
+        """Yield the direct dependencies of ``item``, and then those that it inherits from its open ancestors.
 
-    def _inherited(self, item: IssueId) -> Sequence[Dependency]:
-        first: dict[IssueId, Dependency] = {}
-        stated_first = sorted(self.paths_to_dependencies(item), key=lambda path: bool(path.order))
-        for needed in stated_first:
-            first.setdefault(needed.item, needed)
-        return [*first.values()]
+        An ancestor's dependency on its own work blocks none of the ancestor's parts.
+        """
+        yield from self.find_direct_dependencies(item)
+        ancestors = self.find_ancestors(item)
+        for ancestor in filter(self.is_open, ancestors):
+            for dependency in self.find_direct_dependencies(ancestor):
+                is_inside_ancestor = ancestor in self.find_ancestors(
+                    dependency.item
+                ) or ancestor in self.find_containing_items(dependency.item)
+                if not is_inside_ancestor and dependency.item not in ancestors:
+                    yield dependency
 
-    def holds_up(self, item: IssueId, dependency: Dependency) -> bool:
+    def _list_distinct_dependencies(self, item: IssueId) -> Sequence[Dependency]:
+        """List the own and inherited dependencies of ``item``, with only one for each item that it waits for.
+
+        A stated dependency is preferred to one that follows from the order of a plan.
+        """
+        first_by_target: dict[IssueId, Dependency] = {}
+        stated_first = sorted(
+            self.find_own_and_inherited_dependencies(item), key=lambda path: bool(path.order)
+        )
+        for dependency in stated_first:
+            first_by_target.setdefault(dependency.item, dependency)
+        return [*first_by_target.values()]
+
+    def is_blocked_by(self, item: IssueId, dependency: Dependency) -> bool:
+        """Return whether ``dependency`` still blocks ``item``, because it is neither waived nor met."""
         waiver = WAIVED.of(self.state).get(item)
         if waiver is not None:
             since = self.state.links[dependency.link].since
-            if any(waiver.covers(one, since) for one in (dependency.item, dependency.named)):
+            if any(waiver.covers(target, since) for target in (dependency.item, dependency.named)):
                 return False
-        return not self.is_met(item, dependency)
+        return not self.is_dependency_met(item, dependency)
 
-    def is_met(self, item: IssueId, dependency: Dependency) -> bool:
-        """Whether the dependency is done or, for a pull request, already merged into its head or base branch."""
+    def is_dependency_met(self, item: IssueId, dependency: Dependency) -> bool:
+        """Return whether the dependency is done or, if ``item`` is a pull request, merged into its head or
+        base branch.
+        """
         return is_done(dependency.item, self.state) or has_change_of(
             item, dependency.item, self.state
         )
 
-    def stood_for(self, item: IssueId) -> Collection[IssueId]:
-        """``item`` and the duplicates that it stands for."""
-        if not self.near(item).duplicates:
+    def list_item_and_duplicates(self, item: IssueId) -> Collection[IssueId]:
+        """Return ``item`` together with the closed duplicates that resolve to it."""
+        if not self.get_neighbours(item).duplicates:
             return (item,)
-        duplicates = reached(item, lambda one: self.near(one).duplicates)
-        return (item, *(one for one in duplicates if self.original(one) == item))
+        duplicates = find_reachable(item, lambda current: self.get_neighbours(current).duplicates)
+        return (
+            item,
+            *(duplicate for duplicate in duplicates if self.resolve_duplicate(duplicate) == item),
+        )
 
-    def dependents(self, item: IssueId) -> list[IssueId]:
-        """The open items that ``item`` blocks, with the parts that it blocks through them."""
-        waiting = {other for one in self.stood_for(item) for other in self.followers(one)}
-        for one in [*waiting]:
-            waiting.update(reached(one, self.heirs))
-        return sorted(one for one in waiting if any(by.item == item for by in self.blockers(one)))
+    def list_blocked_items(self, item: IssueId) -> list[IssueId]:
+        """List the open items that ``item`` blocks, including the parts that inherit the blocker from them."""
+        candidates = {
+            other
+            for alias in self.list_item_and_duplicates(item)
+            for other in self.find_possible_dependents(alias)
+        }
+        for candidate in [*candidates]:
+            candidates.update(find_reachable(candidate, self.list_inheriting_parts))
+        return sorted(
+            candidate
+            for candidate in candidates
+            if any(blocker.item == item for blocker in self.find_blockers(candidate))
+        )

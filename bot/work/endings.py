@@ -1,27 +1,33 @@
-"""How an item ended: done, or dropped."""
+"""Determines whether an item has ended as done or as dropped."""
 
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import marked
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState
-from bot.work.reasons import STATUS_OF, Status, Why
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 
 
-def ending(item: IssueId, state: State) -> Why | None:
-    """How ``item`` ended; ``None`` while it is open, unknown, or on a side branch."""
-    known = state.items.get(item)
-    if known is None or known.state is ItemState.OPEN:
+def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
+    """Return how ``item`` ended, or None while it is open, unknown, or merged only into a side branch."""
+    snapshot = state.items.get(item)
+    if snapshot is None or snapshot.state is ItemState.OPEN:
         return None
-    if known.kind is ItemKind.PULL_REQUEST:
+    if snapshot.kind is ItemKind.PULL_REQUEST:
         if is_on_side_branch(item, state):
             return None
-        return Why.MERGED if known.state is ItemState.MERGED else Why.UNMERGED
-    return Why.NOT_PLANNED if marked(item, state).marks.not_planned else Why.COMPLETED
+        return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
+    return ReasonKind.NOT_PLANNED if marked(item, state).marks.not_planned else ReasonKind.COMPLETED
 
 
 def is_done(item: IssueId, state: State) -> bool:
-    return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DONE
+    """Return whether ``item`` was closed as completed, or was merged and is not just on a side branch."""
+    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[
+        reason
+    ] is Status.DONE
 
 
 def is_dropped(item: IssueId, state: State) -> bool:
-    return (why := ending(item, state)) is not None and STATUS_OF[why] is Status.DROPPED
+    """Return whether ``item`` was closed as not planned, as a duplicate, or without being merged."""
+    return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[
+        reason
+    ] is Status.DROPPED

@@ -1,4 +1,4 @@
-"""What one log entry changes in the model of work, for the features that publish events."""
+"""Computes what one log entry changes in the model of work, for the features that publish events."""
 
 from collections.abc import Iterator
 from functools import partial
@@ -8,153 +8,212 @@ from bot.record.link import Link
 from bot.state.events import Transition
 from bot.state.feature_tables.claims import taken
 from bot.vocabulary import IssueId, Relation, RepoId
-from bot.work.changes import affected, changed, shape, touched
+from bot.work.changes import (
+    compute_graph_fingerprint,
+    find_affected_items,
+    find_changed_items,
+    find_touched_items,
+)
 from bot.work.dependencies import Dependency
-from bot.work.order import is_backlog
-from bot.work.reasons import STATUS_OF, Status, Why
+from bot.work.order import is_in_backlog
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 from bot.work.references import BlockerReference, is_text_waived
-from bot.work.status import Work, for_readers
-from bot.work.viewers import Viewers, group_viewers
+from bot.work.status import Work, build_work_for_readers
+from bot.work.viewers import ViewerGroup, group_viewers
 
-Path = tuple[IssueId, Link]
+BlockerPath = tuple[IssueId, Link]
 """A blocker, and the link by which an item or its ancestor depends on it.
 
 For unresolved references, the item whose texts have them stands in for the blocker.
 """
-Repos = frozenset[RepoId]
+RepoSet = frozenset[RepoId]
 
 
 @dataclass(frozen=True, slots=True)
-class Blocking:
-    """One path from ``item`` to ``blocker`` begins or ends, for viewers who see all of ``repos``.
-
-    ``others``: the item's other paths, each with its blocker and the further repositories that a viewer must see.
-    """
+class BlockingChange:
+    """The beginning or end of one way in which ``blocker`` blocks ``item``, for viewers who see all of ``repos``."""
 
     item: IssueId
     blocker: IssueId
     begins: bool
-    repos: Repos
-    others: tuple[tuple[IssueId, Repos], ...]
-    viewers: Viewers
+    """True if this path to the blocker has appeared, and False if it has disappeared."""
+    repos: RepoSet
+    others: tuple[tuple[IssueId, RepoSet], ...]
+    """The item's other paths to blockers, each as its blocker and the further repositories that a viewer must see."""
+    viewers: ViewerGroup
 
-    def unless_all(self, *, same_blocker: bool = False) -> tuple[Repos, ...] | None:
-        """For ``Change``: who sees another path gets no event. ``None`` if that leaves nobody."""
-        groups = {repos for to, repos in self.others if to == self.blocker or not same_blocker}
-        groups.update(self.viewers.exclusions)
+    def compute_excluding_groups(self, *, same_blocker: bool = False) -> tuple[RepoSet, ...] | None:
+        """Return the groups of repositories for an event's ``unless_all``, or None if no viewer would get the event.
+
+        A viewer who sees another path to a blocker gets no event. With ``same_blocker``, only other paths to
+        the same blocker count.
+        """
+        groups = {
+            repos for blocker, repos in self.others if blocker == self.blocker or not same_blocker
+        }
+        groups.update(self.viewers.excluding_groups)
         return tuple(sorted(groups, key=sorted)) if all(groups) else None
 
 
 @dataclass(frozen=True, slots=True)
 class Opening:
-    """``item`` becomes ready for viewers who see all of ``repos``, and no whole group of ``unless_all``.
-
-    ``other``: the blocker, part, pull request or parent that stood in its way, if any.
+    """The change that makes ``item`` ready, for viewers who see all of ``repos`` and no whole group of
+    ``unless_all``.
     """
 
     item: IssueId
     other: IssueId | None
-    repos: Repos
-    unless_all: tuple[Repos, ...]
+    """The blocker, part, pull request or parent that kept the item from being ready, if any."""
+    repos: RepoSet
+    unless_all: tuple[RepoSet, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class WorkStep:
-    """The model before and after, for a viewer who sees everything. ``items``: from :func:`affected`, sorted."""
+class WorkTransition:
+    """The model of work before and after one log entry, for a viewer who sees everything."""
 
     before: Work
     after: Work
     items: dict[IssueId, bool]
+    """The items that the entry may affect, as :func:`find_affected_items` returns them, sorted."""
 
-    def blockings(self) -> Iterator[Blocking]:
-        """Closing an item does not unblock it. New paths come first, so an item that exchanges one is never free."""
-        items = self.after.state.items
+    def find_blocking_changes(self) -> Iterator[BlockingChange]:
+        """Yield each path from an item to a blocker that the log entry has added or removed.
+
+        Closing an item does not unblock that item. New paths come first, so an item that exchanges one path
+        for another never appears to be unblocked.
+        """
+        known_items = self.after.state.items
         for item, fingerprint_differs in self.items.items():
-            if not fingerprint_differs or item not in items:
+            if not fingerprint_differs or item not in known_items:
                 continue
             for viewers in self._group_viewers(item):
-                yield from self._compare_paths(item, viewers)
+                yield from self._compare_blocker_paths(item, viewers)
 
-    def _compare_paths(self, item: IssueId, viewers: Viewers) -> Iterator[Blocking]:
-        before = _paths(item, self.before, self.after, viewers)
-        after = _paths(item, self.after, self.before, viewers)
-        repos = before | after
-        present = {*before}
-        for changes in (after.keys() - before, before.keys() - after):
-            for path in sorted(changes):
-                needed = repos[path] | viewers.seen
-                others = tuple((other[0], repos[other] - needed) for other in present - {path})
-                yield Blocking(
+    def _compare_blocker_paths(
+        self, item: IssueId, viewers: ViewerGroup
+    ) -> Iterator[BlockingChange]:
+        """Yield the paths from ``item`` to its blockers that were added, and then those that were removed,
+        for ``viewers``.
+        """
+        before = _find_blocker_paths(item, self.before, self.after, viewers)
+        after = _find_blocker_paths(item, self.after, self.before, viewers)
+        repos_by_path = before | after
+        current_paths = {*before}
+        for changed_paths in (after.keys() - before, before.keys() - after):
+            for path in sorted(changed_paths):
+                required_repos = repos_by_path[path] | viewers.seen
+                others = tuple(
+                    (other[0], repos_by_path[other] - required_repos)
+                    for other in current_paths - {path}
+                )
+                yield BlockingChange(
                     item=item,
                     blocker=path[0],
                     begins=path in after,
-                    repos=needed,
+                    repos=required_repos,
                     others=others,
                     viewers=viewers,
                 )
-                present ^= {path}
+                current_paths ^= {path}
 
-    def openings(self) -> Iterator[Opening]:
-        """At most one of those for an item is for each viewer."""
+    def find_newly_ready_items(self) -> Iterator[Opening]:
+        """Yield the changes by which items have become ready. For each item, at most one of them applies to
+        each viewer.
+        """
         for item in self.items:
-            for viewers, groups in self._find_ready_viewers(item):
-                for other, repos in _obstacles(item, self.before, self.after, viewers):
-                    if not any(group <= repos for group in groups):
+            for viewers, excluding_groups in self._find_ready_viewers(item):
+                for obstacle, repos in _list_obstacles_to_readiness(
+                    item, self.before, self.after, viewers
+                ):
+                    if not any(group <= repos for group in excluding_groups):
                         yield Opening(
-                            item, other, repos | viewers.seen, tuple(sorted(groups, key=sorted))
+                            item,
+                            obstacle,
+                            repos | viewers.seen,
+                            tuple(sorted(excluding_groups, key=sorted)),
                         )
-                        groups.add(repos)
+                        excluding_groups.add(repos)
 
     def announce_ready(self, item: IssueId) -> Iterator[Opening]:
-        """Yield an opening for all to whom ``item`` is ready afterwards, whether or not it was before."""
-        for viewers, groups in self._find_ready_viewers(item):
-            yield Opening(item, None, viewers.seen, tuple(sorted(groups, key=sorted)))
+        """Yield an ``Opening`` for all viewers to whom ``item`` is ready after the entry, even if it was
+        ready before.
+        """
+        for viewers, excluding_groups in self._find_ready_viewers(item):
+            yield Opening(item, None, viewers.seen, tuple(sorted(excluding_groups, key=sorted)))
 
-    def _find_ready_viewers(self, item: IssueId) -> Iterator[tuple[Viewers, set[Repos]]]:
-        """Yield the viewers to whom ``item`` is ready afterwards, unless they see a whole group of repositories."""
-        if not is_backlog(item, self.after) or taken(item, self.after.state):
+    def _find_ready_viewers(self, item: IssueId) -> Iterator[tuple[ViewerGroup, set[RepoSet]]]:
+        """Yield each group of viewers to whom ``item`` is ready after the entry, with the exceptions.
+
+        The exceptions are groups of repositories. The item is not ready for a viewer who sees a whole such
+        group.
+        """
+        if not is_in_backlog(item, self.after) or taken(item, self.after.state):
             return
         for viewers in self._group_viewers(item):
-            groups = {repos for _, repos in _obstacles(item, self.after, self.before, viewers)}
-            if all(groups):
-                yield viewers, groups.union(viewers.exclusions)
+            excluding_groups = {
+                repos
+                for _, repos in _list_obstacles_to_readiness(item, self.after, self.before, viewers)
+            }
+            if all(excluding_groups):
+                yield viewers, excluding_groups.union(viewers.excluding_groups)
 
-    def _group_viewers(self, item: IssueId) -> list[Viewers]:
+    def _group_viewers(self, item: IssueId) -> list[ViewerGroup]:
+        """Group the viewers by which blocker references of ``item`` they can resolve, before and after the entry."""
         return group_viewers(
-            _list_references(item, self.before), _list_references(item, self.after)
+            _list_unwaived_references(item, self.before),
+            _list_unwaived_references(item, self.after),
         )
 
 
-_LAST: list[tuple[Transition, WorkStep]] = []
+_LAST_TRANSITION_CACHE: list[tuple[Transition, WorkTransition]] = []
 
 
-def work_step(step: Transition) -> WorkStep:
-    """The last result is cached, since several features ask about the same entry in a row."""
-    if not _LAST or _LAST[0][0] is not step:
-        before = for_readers(step.before, None)
-        after = for_readers(step.after, None)
-        seeds = changed(touched(step.before, step.payload), step.before, step.after)
-        items = dict(sorted(affected(seeds, partial(shape, work=before), after).items()))
-        _LAST[:] = [(step, WorkStep(before, after, items))]
-    return _LAST[0][1]
+def compute_work_transition(step: Transition) -> WorkTransition:
+    """Return the model of work before and after the log entry of ``step``, with the items that the entry affects.
+
+    The last result is cached, since several features ask about the same entry in a row.
+    """
+    if not _LAST_TRANSITION_CACHE or _LAST_TRANSITION_CACHE[0][0] is not step:
+        before = build_work_for_readers(step.before, None)
+        after = build_work_for_readers(step.after, None)
+        changed_items = find_changed_items(
+            find_touched_items(step.before, step.payload), step.before, step.after
+        )
+        items = dict(
+            sorted(
+                find_affected_items(
+                    changed_items, partial(compute_graph_fingerprint, work=before), after
+                ).items()
+            )
+        )
+        _LAST_TRANSITION_CACHE[:] = [(step, WorkTransition(before, after, items))]
+    return _LAST_TRANSITION_CACHE[0][1]
 
 
-def _obstacles(
-    item: IssueId, work: Work, other: Work, viewers: Viewers
-) -> list[tuple[IssueId | None, Repos]]:
-    """Why ``item`` is not ready, each with the further repositories that a viewer must see to know of it."""
-    if not is_backlog(item, work):
+def _list_obstacles_to_readiness(
+    item: IssueId, work: Work, other_work: Work, viewers: ViewerGroup
+) -> list[tuple[IssueId | None, RepoSet]]:
+    """List the items that keep ``item`` from being ready, each with the further repositories needed to know of that.
+
+    None stands in for an obstacle that is not another item.
+    """
+    if not is_in_backlog(item, work):
         return [(None, frozenset())]
-    obstacles: list[tuple[IssueId, Repos]] = []
-    for reason in work.standing(item).reasons:
-        if reason.taken or not (reason.items or reason.why is Why.UNRESOLVED):
+    obstacles: list[tuple[IssueId, RepoSet]] = []
+    for reason in work.explain_status(item).reasons:
+        if reason.taken or not (reason.items or reason.why is ReasonKind.UNRESOLVED):
             return [(None, frozenset())]
-        if reason.why is Why.PARENT_DROPPED:
-            obstacles += ((up, frozenset(_between(item, up, work))) for up in reason.items)
-        elif STATUS_OF[reason.why] is not Status.BLOCKED:
+        if reason.why is ReasonKind.PARENT_DROPPED:
+            obstacles += (
+                (ancestor, frozenset(_find_repos_up_to_ancestor(item, ancestor, work)))
+                for ancestor in reason.items
+            )
+        elif STATUS_BY_REASON[reason.why] is not Status.BLOCKED:
             obstacles += ((named, frozenset({named.repo})) for named in reason.items)
     obstacles += (
-        (blocker, repos) for (blocker, _), repos in _paths(item, work, other, viewers).items()
+        (blocker, repos)
+        for (blocker, _), repos in _find_blocker_paths(item, work, other_work, viewers).items()
     )
     obstacles.sort(key=lambda pair: (pair[0], sorted(pair[1])))
     return [
@@ -163,42 +222,63 @@ def _obstacles(
     ]
 
 
-def _paths(item: IssueId, work: Work, other: Work, viewers: Viewers) -> dict[Path, Repos]:
-    """Each with the repositories that a viewer must see to know that it blocks ``item``."""
+def _find_blocker_paths(
+    item: IssueId, work: Work, other_work: Work, viewers: ViewerGroup
+) -> dict[BlockerPath, RepoSet]:
+    """Map each path from ``item`` to a blocker to the repositories that a viewer must see to know that it blocks."""
     paths = {
-        (path.item, path.link): frozenset((*_way(item, path, work), *_exemption(item, path, other)))
-        for path in work.paths_to_dependencies(item)
-        if work.holds_up(item, path)
+        (path.item, path.link): frozenset(
+            (
+                *_find_repos_on_dependency_path(item, path, work),
+                *_find_exempting_repos(item, path, other_work),
+            )
+        )
+        for path in work.find_own_and_inherited_dependencies(item)
+        if work.is_blocked_by(item, path)
     }
-    for holder, written_in in viewers.find_blocked(_list_references(item, work)):
-        repos = frozenset((item.repo, written_in.repo, *_between(item, holder, work)))
-        paths[written_in, Link(holder, Relation.RELATES, written_in)] = repos
+    for dependent, written_in in viewers.find_blocked_items(_list_unwaived_references(item, work)):
+        repos = frozenset(
+            (item.repo, written_in.repo, *_find_repos_up_to_ancestor(item, dependent, work))
+        )
+        paths[written_in, Link(dependent, Relation.RELATES, written_in)] = repos
     return {path: repos for path, repos in paths.items() if repos.isdisjoint(viewers.unseen)}
 
 
-def _list_references(item: IssueId, work: Work) -> list[BlockerReference]:
-    references = work.references(item)
-    return [found for found in references if not is_text_waived(item, found.origin, work.state)]
+def _list_unwaived_references(item: IssueId, work: Work) -> list[BlockerReference]:
+    references = work.find_blocker_references(item)
+    return [
+        reference
+        for reference in references
+        if not is_text_waived(item, reference.origin, work.state)
+    ]
 
 
-def _exemption(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
-    """If ``dependency`` does not block because one end is part of the other: the repositories between the two."""
+def _find_exempting_repos(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
+    """If one end of ``dependency`` is part of the other, so that it does not block, yield the repositories
+    between them.
+    """
     pairs = [(item, dependency.item), (dependency.of, dependency.item)]
     if dependency.of != item:
         pairs.append((dependency.item, dependency.of))
-    for part, whole in pairs:
-        if whole in work.ancestors(part):
-            yield from _between(part, whole, work)
+    for part, ancestor in pairs:
+        if ancestor in work.find_ancestors(part):
+            yield from _find_repos_up_to_ancestor(part, ancestor, work)
             return
 
 
-def _between(part: IssueId, whole: IssueId, work: Work) -> Iterator[RepoId]:
-    while whole != part:
-        yield whole.repo
-        whole = work.ancestors(part)[whole]
+def _find_repos_up_to_ancestor(part: IssueId, ancestor: IssueId, work: Work) -> Iterator[RepoId]:
+    """Yield the repository of each ancestor on the chain from ``ancestor`` down to ``part``, excluding
+    ``part`` itself.
+    """
+    while ancestor != part:
+        yield ancestor.repo
+        ancestor = work.find_ancestors(part)[ancestor]
 
 
-def _way(item: IssueId, dependency: Dependency, work: Work) -> Iterator[RepoId]:
+def _find_repos_on_dependency_path(
+    item: IssueId, dependency: Dependency, work: Work
+) -> Iterator[RepoId]:
+    """Yield the repositories of all items through which ``item`` has ``dependency``."""
     link = dependency.link
-    yield from (one.repo for one in (item, dependency.item, link.source, link.target))
-    yield from _between(item, dependency.of, work)
+    yield from (end.repo for end in (item, dependency.item, link.source, link.target))
+    yield from _find_repos_up_to_ancestor(item, dependency.of, work)

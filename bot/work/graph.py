@@ -1,4 +1,4 @@
-"""Which items are parts, work and dependencies of which, by confirmed links and by the entries of plans."""
+"""The graph of which items are parts, work and dependencies of which, built from confirmed links and plan entries."""
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -11,12 +11,12 @@ from bot.state.feature_tables.plans import ENTRIES
 from bot.state.model import Proof, State
 from bot.state.repo_settings import masters
 from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
-from bot.work.listing import Listing, read_listing
-from bot.work.near import Ends, Near
-from bot.work.pulls import has_pull_as_parent, may_be_parent, ties_pull_to_issue
+from bot.work.listing import PlanListing, read_listing
+from bot.work.near import LinkedItems, Neighbours
+from bot.work.pulls import has_pull_as_parent, is_valid_implementation_link, may_be_parent
 from bot.work.sequence import PlanSequence, Precedence, read_sequence
 
-_ROLES = {
+_NEIGHBOUR_FIELDS_BY_RELATION = {
     Relation.PART_OF: ("parents", "parts"),
     Relation.IMPLEMENTS: ("serves", "served_by"),
     Relation.COORDINATES: ("served_by", "serves"),
@@ -24,231 +24,285 @@ _ROLES = {
     Relation.DUPLICATES: ("originals", "duplicates"),
     Relation.CLOSES: ("closes", "closed_by"),
 }
-"""For each relation that matters to work, the field of :class:`Near` at its source, and that at its target."""
+"""For each relation that matters to work, the field of :class:`Neighbours` at the link's source and at its target."""
 
 
-_UNLINKED = Near()
+_NO_NEIGHBOURS = Neighbours()
 
 
 class Graph:
-    """The graph for a viewer who ``sees`` some repositories; others have no effect. Items are read lazily, once."""
+    """The relations between items, as one viewer sees them.
+
+    ``sees`` tells which repositories the viewer sees, and all other repositories have no effect. Each item is
+    read lazily, and only once.
+    """
 
     def __init__(self, state: State, sees: Callable[[RepoId], bool]) -> None:
         self.state = state
         self.sees = sees
         self._entries = ENTRIES.of(state)
-        self._near: dict[IssueId, Near] = {}
-        self._listed: dict[IssueId, Listing] = {}
+        self._neighbours: dict[IssueId, Neighbours] = {}
+        self._listings: dict[IssueId, PlanListing] = {}
         self._sequences: dict[IssueId, PlanSequence] = {}
         self._ancestors: dict[IssueId, Mapping[IssueId, IssueId]] = {}
-        self.progresses: dict[IssueId, Any] = {}
-        """The cache of :func:`bot.work.plan.progress`."""
+        self.progress_cache: dict[IssueId, Any] = {}
+        """The cache of :func:`bot.work.plan.compute_progress`."""
 
-    def reuse(self, earlier: "Graph", changed: Iterable[IssueId]) -> None:
-        """Take over the cache of ``earlier``, a graph for the same viewer, except for the ``changed`` items."""
-        near = self._near = earlier._near  # noqa: SLF001 of the same class
-        earlier._near = {}  # noqa: SLF001 a copy would cost more than reading the few that it still needs
-        for item in changed:
-            near.pop(item, None)
+    def reuse_cache(self, earlier: "Graph", changed_items: Iterable[IssueId]) -> None:
+        """Take over the cached neighbours of ``earlier``, a graph for the same viewer, except those of
+        ``changed_items``.
+        """
+        cached_neighbours = self._neighbours = earlier._neighbours  # noqa: SLF001 of the same class
+        earlier._neighbours = {}  # noqa: SLF001 a copy would cost more than reading the few that it still needs
+        for item in changed_items:
+            cached_neighbours.pop(item, None)
             if item not in self._entries:
                 continue
             for link in self.state.links_of.get(item, ()):
-                near.pop(link.target if link.source == item else link.source, None)
+                cached_neighbours.pop(link.target if link.source == item else link.source, None)
 
     @cached_property
     def masters(self) -> frozenset[IssueId]:
-        return frozenset(one for one in masters(self.state) if self.sees(one.repo))
+        """The master issues that the viewer sees."""
+        return frozenset(issue for issue in masters(self.state) if self.sees(issue.repo))
 
-    def near(self, item: IssueId) -> Near:
-        if (known := self._near.get(item)) is None:
+    def get_neighbours(self, item: IssueId) -> Neighbours:
+        """Return the visible items that are linked to ``item``, grouped by relation. The result is cached."""
+        if (neighbours := self._neighbours.get(item)) is None:
             links = self.state.links_of.get(item)
-            known = self._near[item] = self._read(item, links) if links else _UNLINKED
-        return known
+            neighbours = self._neighbours[item] = (
+                self._read_neighbours(item, links) if links else _NO_NEIGHBOURS
+            )
+        return neighbours
 
     def is_linked(self, item: IssueId) -> bool:
-        return self.near(item) is not _UNLINKED
+        """Return whether the state has any link at ``item``."""
+        return self.get_neighbours(item) is not _NO_NEIGHBOURS
 
-    def entries(self, plan: IssueId) -> Sequence[PlanEntry]:
-        """The entries of ``plan`` that count. They name only visible items whose mention is confirmed, and the
-        parts that a split filed for them or that have their words as a title.
+    def list_entries(self, plan: IssueId) -> Sequence[PlanEntry]:
+        """Return the entries of ``plan`` that count as work.
+
+        They name only visible items whose mention is confirmed, and the parts that a split filed for them or
+        whose title matches their words.
         """
-        return self.listing(plan).entries
+        return self.get_listing(plan).entries
 
-    def parts(self, item: IssueId) -> Ends:
-        near = self.near(item)
-        listed = self.listing(item).requires
-        if not listed:
-            return near.parts
-        return {one: near.named[one] for one in listed} | {**near.parts}
+    def find_parts(self, item: IssueId) -> LinkedItems:
+        """Return the direct parts of ``item``: those with a "part of" link, and those that its entries list."""
+        neighbours = self.get_neighbours(item)
+        listed_items = self.get_listing(item).requires
+        if not listed_items:
+            return neighbours.parts
+        return {part: neighbours.named[part] for part in listed_items} | {**neighbours.parts}
 
-    def parents(self, item: IssueId) -> Ends:
-        near = self.near(item)
-        if not near.named_by:
-            return near.parents
-        named = near.named_by.items()
-        listing_plans = {plan: link for plan, link in named if item in self.listing(plan).requires}
-        return listing_plans | {**near.parents}
+    def find_parents(self, item: IssueId) -> LinkedItems:
+        """Return the direct parents of ``item``: those with a "part of" link, and the plans whose entries list it."""
+        neighbours = self.get_neighbours(item)
+        if not neighbours.named_by:
+            return neighbours.parents
+        naming_plans = neighbours.named_by.items()
+        listing_plans = {
+            plan: link for plan, link in naming_plans if item in self.get_listing(plan).requires
+        }
+        return listing_plans | {**neighbours.parents}
 
-    def work_of(self, item: IssueId) -> Ends:
-        """The parts of ``item``, the items that implement it, and the items that it coordinates."""
-        parts = self.parts(item)
-        others = self.near(item).served_by
-        return {**others, **parts} if others else parts
+    def find_work_items(self, item: IssueId) -> LinkedItems:
+        """Return the direct work of ``item``: its parts, the items that implement it, and the items that it
+        coordinates.
+        """
+        parts = self.find_parts(item)
+        other_work = self.get_neighbours(item).served_by
+        return {**other_work, **parts} if other_work else parts
 
-    def wholes(self, item: IssueId) -> Ends:
-        """The inverse of :meth:`work_of`."""
-        parents = self.parents(item)
-        others = self.near(item).serves
-        return {**others, **parents} if others else parents
+    def find_containing_items(self, item: IssueId) -> LinkedItems:
+        """Return the items whose direct work includes ``item``. This is the inverse of :meth:`find_work_items`."""
+        parents = self.find_parents(item)
+        served_items = self.get_neighbours(item).serves
+        return {**served_items, **parents} if served_items else parents
 
-    def ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
-        """The ancestors of ``item``, nearest first, each with the child through which it is reached."""
-        if (known := self._ancestors.get(item)) is None:
-            found: dict[IssueId, IssueId] = {}
+    def find_ancestors(self, item: IssueId) -> Mapping[IssueId, IssueId]:
+        """Return the ancestors of ``item``, nearest first, each mapped to the child through which it is reached."""
+        if (cached := self._ancestors.get(item)) is None:
+            ancestors: dict[IssueId, IssueId] = {}
             queue = [item]
             for part in queue:
-                for parent in sorted(self.parents(part)):
-                    if parent != item and parent not in found:
-                        found[parent] = part
+                for parent in sorted(self.find_parents(part)):
+                    if parent != item and parent not in ancestors:
+                        ancestors[parent] = part
                         queue.append(parent)
-            known = self._ancestors[item] = found
-        return known
+            cached = self._ancestors[item] = ancestors
+        return cached
 
-    def needs(self, item: IssueId) -> Ends:
-        """The stated dependencies of ``item``: from links, and from the plan entries that stand for it."""
-        near = self.near(item)
-        found = near.needs
-        for plan in near.named_by:
-            if more := self.listing(plan).requires.get(item):
+    def find_stated_dependencies(self, item: IssueId) -> LinkedItems:
+        """Return the items that ``item`` is stated to depend on, by links and by the plan entries that stand for it."""
+        neighbours = self.get_neighbours(item)
+        dependencies = neighbours.needs
+        for plan in neighbours.named_by:
+            if listed_dependencies := self.get_listing(plan).requires.get(item):
                 links = self.state.links
-                found = {**more} | {
-                    one: link
-                    for one, link in found.items()
-                    if one not in more or not links[link].is_alternative
+                dependencies = {**listed_dependencies} | {
+                    target: link
+                    for target, link in dependencies.items()
+                    if target not in listed_dependencies or not links[link].is_alternative
                 }
-        return found
+        return dependencies
 
     def find_part_link(self, item: IssueId, other: IssueId) -> Link | None:
-        """Find out whether one item is a part of the other. For an entry, the state has only a mention."""
-        if other in self.parents(item):
-            return Link(item, Relation.PART_OF, other)
-        return Link(other, Relation.PART_OF, item) if item in self.parents(other) else None
+        """Return a "part of" link between the two items if either is a direct part of the other, and otherwise None.
 
-    def stated_parents(self, item: IssueId) -> Iterator[IssueId]:
-        """The :meth:`parents` of ``item``, except those that are only inferred from an entry."""
-        for parent in self.parents(item):
-            if parent in self.near(item).parents or item in self.listing(parent).stated:
+        The link may not be in the state: for a part that a plan entry lists, the state has only a mention.
+        """
+        if other in self.find_parents(item):
+            return Link(item, Relation.PART_OF, other)
+        return Link(other, Relation.PART_OF, item) if item in self.find_parents(other) else None
+
+    def find_stated_parents(self, item: IssueId) -> Iterator[IssueId]:
+        """Yield the parents of ``item``, except those that are only inferred from a plan entry."""
+        for parent in self.find_parents(item):
+            if (
+                parent in self.get_neighbours(item).parents
+                or item in self.get_listing(parent).stated
+            ):
                 yield parent
 
-    def entries_for(self, item: IssueId) -> Iterator[tuple[IssueId, PlanEntry]]:
-        """The entries that name ``item`` as their work, each with its plan, as the description has them."""
-        for plan in sorted(self.near(item).named_by):
-            for entry in self.listing(plan).naming.get(item, ()):
+    def find_entries_for_item(self, item: IssueId) -> Iterator[tuple[IssueId, PlanEntry]]:
+        """Yield each plan entry that names ``item`` as its work, with its plan.
+
+        The entries are as the description has them, not filtered for this viewer.
+        """
+        for plan in sorted(self.get_neighbours(item).named_by):
+            for entry in self.get_listing(plan).naming.get(item, ()):
                 yield plan, entry
 
-    def predecessors(self, item: IssueId) -> Mapping[IssueId, Precedence]:
-        """The items that the order of a plan puts right before ``item``."""
-        found: dict[IssueId, Precedence] = {}
-        for plan in sorted(self.parents(item), reverse=True):
-            sequence = self.sequence(plan)
-            if earlier := sequence.predecessors.get(item):
+    def find_predecessors(self, item: IssueId) -> Mapping[IssueId, Precedence]:
+        """Return the items that the order of a plan puts right before ``item``."""
+        predecessors: dict[IssueId, Precedence] = {}
+        for plan in sorted(self.find_parents(item), reverse=True):
+            sequence = self.get_sequence(plan)
+            if earlier_parts := sequence.predecessors.get(item):
                 # What is stated to wait for ``item`` cannot come before it, nor can what follows that.
-                waiting = sequence.find_later(self.needed_by(item))
-                found.update((part, earlier[part]) for part in earlier if part not in waiting)
-        return found
+                later_parts = sequence.find_later_parts(self.find_stated_dependents(item))
+                predecessors.update(
+                    (part, earlier_parts[part]) for part in earlier_parts if part not in later_parts
+                )
+        return predecessors
 
-    def successors(self, item: IssueId) -> Iterator[IssueId]:
-        """The inverse of :meth:`predecessors`."""
-        for plan in self.parents(item):
-            yield from self.sequence(plan).successors.get(item, ())
+    def find_successors(self, item: IssueId) -> Iterator[IssueId]:
+        """Yield the items that the order of a plan puts right after ``item``.
 
-    def sequence(self, plan: IssueId) -> PlanSequence:
-        if (known := self._sequences.get(plan)) is None:
-            known = self._sequences[plan] = read_sequence(plan, self)
-        return known
+        This is the inverse of :meth:`find_predecessors`.
+        """
+        for plan in self.find_parents(item):
+            yield from self.get_sequence(plan).successors.get(item, ())
 
-    def with_needs(self) -> set[IssueId]:
-        """The items that may have :meth:`needs` or :meth:`predecessors`. It reads all links."""
-        found = {one.source for one in self.state.links if one.relation is Relation.DEPENDS_ON}
-        for plan, known in self._entries.items():
-            found.update(self.parts(plan) if known.order else ())
-            found.update(item for entry in known.entries if entry.requires for item in entry.items)
-        return {one for one in found if self.sees(one.repo)}
+    def get_sequence(self, plan: IssueId) -> PlanSequence:
+        """Return the order that ``plan`` gives its own parts. The result is cached."""
+        if (sequence := self._sequences.get(plan)) is None:
+            sequence = self._sequences[plan] = read_sequence(plan, self)
+        return sequence
 
-    def needed_by(self, item: IssueId) -> Collection[IssueId]:
-        near = self.near(item)
-        listed = (self.listing(plan).required_by.get(item, ()) for plan in near.named_by)
-        return {*near.needed_by}.union(*listed) if near.named_by else near.needed_by
+    def find_items_with_dependencies(self) -> set[IssueId]:
+        """Return the visible items that may have stated dependencies, or predecessors in a plan's order. It
+        reads all links.
+        """
+        candidates = {
+            link.source for link in self.state.links if link.relation is Relation.DEPENDS_ON
+        }
+        for plan, plan_entries in self._entries.items():
+            candidates.update(self.find_parts(plan) if plan_entries.order else ())
+            candidates.update(
+                item for entry in plan_entries.entries if entry.requires for item in entry.items
+            )
+        return {candidate for candidate in candidates if self.sees(candidate.repo)}
 
-    def _read(self, item: IssueId, links: Iterable[Link]) -> Near:
+    def find_stated_dependents(self, item: IssueId) -> Collection[IssueId]:
+        """Return the items that are stated to depend on ``item``, by links and by plan entries."""
+        neighbours = self.get_neighbours(item)
+        listed_dependents = (
+            self.get_listing(plan).required_by.get(item, ()) for plan in neighbours.named_by
+        )
+        return (
+            {*neighbours.needed_by}.union(*listed_dependents)
+            if neighbours.named_by
+            else neighbours.needed_by
+        )
+
+    def _read_neighbours(self, item: IssueId, links: Iterable[Link]) -> Neighbours:
+        """Sort the visible other ends of the ``links`` of ``item`` into the fields of :class:`Neighbours`."""
         records = self.state.links
         entries = self._entries
         sees = self.sees
-        found = defaultdict[str, dict[IssueId, Link]](dict)
+        neighbours_by_field = defaultdict[str, dict[IssueId, Link]](dict)
         unconfirmed = list[Link]()
-        lists = item in entries
+        item_has_entries = item in entries
         for link in links:
-            outward = link.source == item
-            other = link.target if outward else link.source
-            roles = _ROLES.get(link.relation)
-            listing = other in entries
-            if not (roles or lists or listing) or not sees(other.repo):
+            is_outward = link.source == item
+            other = link.target if is_outward else link.source
+            field_names = _NEIGHBOUR_FIELDS_BY_RELATION.get(link.relation)
+            other_has_entries = other in entries
+            if not (field_names or item_has_entries or other_has_entries) or not sees(other.repo):
                 continue
             record = records[link]
             if link.relation is Relation.IMPLEMENTS:
-                if ties_pull_to_issue(link, self.state):
-                    found["implements" if outward else "implemented_by"][other] = link
+                if is_valid_implementation_link(link, self.state):
+                    neighbours_by_field["implements" if is_outward else "implemented_by"][other] = (
+                        link
+                    )
                 if record.is_inferred:
                     continue
             if has_pull_as_parent(link, self.state):
-                roles = None
-            if roles and record.confirmed:
-                found[roles[0] if outward else roles[1]][other] = link
-            elif roles and own_proofs(link, self.state):
+                field_names = None
+            if field_names and record.confirmed:
+                neighbours_by_field[field_names[0] if is_outward else field_names[1]][other] = link
+            elif field_names and list_proofs_from_source(link, self.state):
                 unconfirmed.append(link)
             if (
-                lists
+                item_has_entries
                 and record.confirmed_at(Origin(item))
                 and may_be_parent(item, other, self.state)
             ):
-                found["named"][other] = link
+                neighbours_by_field["named"][other] = link
             if (
-                listing
+                other_has_entries
                 and record.confirmed_at(Origin(other))
                 and may_be_parent(other, item, self.state)
             ):
-                found["named_by"][other] = link
-        return Near(**found, unconfirmed=unconfirmed)
+                neighbours_by_field["named_by"][other] = link
+        return Neighbours(**neighbours_by_field, unconfirmed=unconfirmed)
 
-    def listing(self, plan: IssueId) -> Listing:
-        """What the description of ``plan`` lists, as it counts for this viewer."""
-        if (known := self._listed.get(plan)) is None:
-            known = self._listed[plan] = read_listing(plan, self)
-        return known
+    def get_listing(self, plan: IssueId) -> PlanListing:
+        """Return what the description of ``plan`` lists, as far as it counts for this viewer. The result is cached."""
+        if (listing := self._listings.get(plan)) is None:
+            listing = self._listings[plan] = read_listing(plan, self)
+        return listing
 
 
-def own_proofs(link: Link, state: State) -> list[Proof]:
-    """The proofs in the source's description, and a pull request author's own comments that state a dependency."""
+def list_proofs_from_source(link: Link, state: State) -> list[Proof]:
+    """List the proofs of ``link`` that come from its source item and that nobody overruled.
+
+    These are the proofs in the source's description and, for a pull request's dependency, those in its
+    author's own comments.
+    """
     source = state.items.get(link.source) if link.relation is Relation.DEPENDS_ON else None
     author = source.author.id if source and source.kind is ItemKind.PULL_REQUEST else None
     return [
-        one
-        for one in state.links[link].live
-        if one.origin.item == link.source
-        and (not one.origin.comment or one.provenance.by == author)
+        proof
+        for proof in state.links[link].live
+        if proof.origin.item == link.source
+        and (not proof.origin.comment or proof.provenance.by == author)
     ]
 
 
 Node = TypeVar("Node", IssueId, RepoId)
 
 
-def reached(start: Node, onward: Callable[[Node], Iterable[Node]]) -> Iterator[Node]:
-    """The items reachable from ``start``, breadth first, without ``start``."""
-    found = {start}
+def find_reachable(start: Node, get_next_nodes: Callable[[Node], Iterable[Node]]) -> Iterator[Node]:
+    """Yield the nodes that can be reached from ``start``, breadth first, without ``start`` itself."""
+    visited = {start}
     queue = [start]
-    for item in queue:
-        for one in onward(item):
-            if one not in found:
-                found.add(one)
-                queue.append(one)
-                yield one
+    for node in queue:
+        for next_node in get_next_nodes(node):
+            if next_node not in visited:
+                visited.add(next_node)
+                queue.append(next_node)
+                yield next_node

@@ -1,4 +1,4 @@
-"""The items that a decision must read to know the status of one."""
+"""Finds the items that a decision must read in order to know the status of one item."""
 
 from collections.abc import Iterable, Iterator
 from itertools import chain, islice
@@ -6,52 +6,89 @@ from itertools import chain, islice
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
 from bot.work.endings import is_dropped
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 from bot.work.pulls import has_pull_as_parent
-from bot.work.status import Work, for_readers
+from bot.work.status import Work, build_work_for_readers
 
-MOST_READ = 200
-"""The most dependencies of one item that a decision reads. It treats the rest as not done."""
+MAX_DEPENDENCIES_READ = 200
+"""The maximum number of dependencies of one item that a decision reads. It treats the rest as not done."""
 
 
-def grounds(item: IssueId, state: State) -> Iterator[IssueId]:
-    """The items that a decision must read to know the status of ``item``; of many open parts, only the first."""
-    work = for_readers(state, None)
-    for one in (item, *work.ancestors(item)):
-        yield one
-        links = state.links_of.get(one, ())
+def find_status_inputs(item: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the items that a decision must read to know the status of ``item``.
+
+    If the item has very many open parts, only the first ones are included.
+    """
+    work = build_work_for_readers(state, None)
+    for related in (item, *work.find_ancestors(item)):
+        yield related
+        links = state.links_of.get(related, ())
         yield from (link.target for link in links if has_pull_as_parent(link, state))
-        yield from work.near(one).named_by
-        for named in islice(chain(work.needs(one), _find_earlier(one, work)), MOST_READ):
-            for target in (named, *reached(named, lambda at: work.near(at).originals)):
-                yield from (target, *work.ancestors(target), *work.near(target).named_by)
-        yield from reached(one, lambda at: work.near(at).originals)
-    near = work.near(item)
-    yield from (*near.closed_by, *(one.source for one in near.unconfirmed[:MOST_READ]))
-    open_pulls = [*filter(work.is_open, near.implemented_by)]
-    yield from islice(open_pulls or near.implemented_by, MOST_READ)
-    unfinished = (one for one in work.work_of(item) if work.is_open(work.original(one)))
-    # Without open work, the parts that are done tell whether it is a finished epic.
-    deciding_parts: Iterable[IssueId] = unfinished if work.open_work(item) else work.work_of(item)
-    for one in islice(deciding_parts, MOST_READ):
-        yield from (one, *reached(one, lambda at: work.near(at).originals))
-
-
-def _find_earlier(item: IssueId, work: Work) -> Iterator[IssueId]:
-    """Find the items that the order of a plan puts before ``item``, also behind dropped ones."""
-
-    def find_next(later: IssueId) -> Iterable[IssueId]:
-        return work.predecessors(later) if later == item or is_dropped(later, work.state) else ()
-
-    return reached(item, find_next)
-
-
-def merge_grounds(pull: IssueId, state: State) -> Iterator[IssueId]:
-    """Like :func:`grounds`, for :meth:`Work.to_merge`."""
-    links = (one for one in state.links_of.get(pull, ()) if one.relation is Relation.CLOSES)
-    own = (
-        one.target for one in state.links_of.get(pull, ()) if one.relation is Relation.DEPENDS_ON
+        yield from work.get_neighbours(related).named_by
+        for named in islice(
+            chain(
+                work.find_stated_dependencies(related),
+                _find_predecessors_past_dropped(related, work),
+            ),
+            MAX_DEPENDENCIES_READ,
+        ):
+            for target in (
+                named,
+                *find_reachable(named, lambda duplicate: work.get_neighbours(duplicate).originals),
+            ):
+                yield from (
+                    target,
+                    *work.find_ancestors(target),
+                    *work.get_neighbours(target).named_by,
+                )
+        yield from find_reachable(
+            related, lambda duplicate: work.get_neighbours(duplicate).originals
+        )
+    neighbours = work.get_neighbours(item)
+    yield from (
+        *neighbours.closed_by,
+        *(link.source for link in neighbours.unconfirmed[:MAX_DEPENDENCIES_READ]),
     )
-    yield from islice(own, MOST_READ)
-    for item in (pull, *islice((one.target for one in links if one.source == pull), MOST_READ)):
-        yield from grounds(item, state)
+    open_pulls = [*filter(work.is_open, neighbours.implemented_by)]
+    yield from islice(open_pulls or neighbours.implemented_by, MAX_DEPENDENCIES_READ)
+    open_parts = (
+        part for part in work.find_work_items(item) if work.is_open(work.resolve_duplicate(part))
+    )
+    # Without open work, the parts that are done tell whether it is a finished epic.
+    deciding_parts: Iterable[IssueId] = (
+        open_parts if work.find_open_work(item) else work.find_work_items(item)
+    )
+    for related in islice(deciding_parts, MAX_DEPENDENCIES_READ):
+        yield from (
+            related,
+            *find_reachable(related, lambda duplicate: work.get_neighbours(duplicate).originals),
+        )
+
+
+def _find_predecessors_past_dropped(item: IssueId, work: Work) -> Iterator[IssueId]:
+    """Yield the items that the order of a plan puts right before ``item``, and also those before any dropped ones."""
+
+    def find_earlier_items(later: IssueId) -> Iterable[IssueId]:
+        return (
+            work.find_predecessors(later) if later == item or is_dropped(later, work.state) else ()
+        )
+
+    return find_reachable(item, find_earlier_items)
+
+
+def find_merge_inputs(pull: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the items that a decision must read to compute :meth:`Work.find_merge_dependencies` for ``pull``."""
+    closing_links = (
+        link for link in state.links_of.get(pull, ()) if link.relation is Relation.CLOSES
+    )
+    dependency_targets = (
+        link.target for link in state.links_of.get(pull, ()) if link.relation is Relation.DEPENDS_ON
+    )
+    yield from islice(dependency_targets, MAX_DEPENDENCIES_READ)
+    for item in (
+        pull,
+        *islice(
+            (link.target for link in closing_links if link.source == pull), MAX_DEPENDENCIES_READ
+        ),
+    ):
+        yield from find_status_inputs(item, state)

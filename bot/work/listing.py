@@ -1,4 +1,4 @@
-"""The entries of one description as they count for a viewer: which items each stands for, and what those wait for."""
+"""Reads the entries of a plan's description for one viewer: which items each stands for, and what those wait for."""
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping
@@ -10,35 +10,38 @@ from bot.record.link import Link, Origin
 from bot.state.feature_tables.plans import ENTRIES, MATCHED, SERVED, Entries
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.near import Near
+from bot.work.near import Neighbours
 
 
 @dataclass(slots=True)
-class Listing:
+class PlanListing:
+    """The entries of one plan's description as they count for a viewer, with indexes by item."""
+
     entries: list[PlanEntry] = field(default_factory=list)
-    """The pieces of work: each has an item or a box, or is unresolved."""
+    """The entries that are pieces of work. Each has an item or a checkbox, or is unresolved."""
     goals: list[PlanEntry] = field(default_factory=list)
-    """The plain entries that have no work."""
+    """The plain entries for which no work exists."""
     items_at: dict[int, tuple[IssueId, ...]] = field(default_factory=dict)
     """The items of each entry, by its position among all entries of the description."""
     requires: dict[IssueId, dict[IssueId, Link]] = field(default_factory=dict)
-    """For each item that the entries stand for by name, the dependencies that they state."""
+    """For each item that an entry names as its work, the dependencies that the entries state for it."""
     required_by: dict[IssueId, list[IssueId]] = field(default_factory=dict)
+    """The inverse of ``requires``: for each dependency, the listed items that wait for it."""
     stated: set[IssueId] = field(default_factory=set)
-    """The items whose entry is a statement. The others are parts only by inference."""
+    """The items that an entry explicitly states to be parts. The other listed items are parts only by inference."""
     matched: set[IssueId] = field(default_factory=set)
-    """The parts that belong to their entry only because they have its words."""
+    """The parts that belong to their entry only because their title matches its words."""
     mentioned: set[IssueId] = field(default_factory=set)
-    """The items that the description names and that exist, also those that are hidden or unconfirmed."""
+    """The existing items that the description names, including those that are hidden or unconfirmed."""
     naming: dict[IssueId, list[PlanEntry]] = field(default_factory=dict)
-    """For each item in ``requires``, its entries as they are stored: they may name hidden and missing items."""
+    """For each item in ``requires``, the entries that name it, as stored. They may name hidden and missing items."""
 
 
-_EMPTY = Listing()
+_EMPTY_LISTING = PlanListing()
 
 
 class Links(Protocol):
-    """What this file needs of ``Graph``."""
+    """The part of ``Graph`` that this module needs."""
 
     state: State
 
@@ -48,127 +51,157 @@ class Links(Protocol):
     @property
     def masters(self) -> frozenset[IssueId]: ...
 
-    def near(self, item: IssueId) -> Near: ...
+    def get_neighbours(self, item: IssueId) -> Neighbours: ...
 
 
-def read_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> Listing:
-    """Read the entries of ``plan``. ``as_master``: as they will count once it is a master issue."""
-    known = ENTRIES.of(graph.state).get(plan)
-    return _EMPTY if known is None else _Reader(plan, known, graph).read(as_master=as_master)
+def read_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> PlanListing:
+    """Read the entries of ``plan`` as they count for the viewer of ``graph``.
+
+    With ``as_master``, read them as they will count once the plan is a master issue.
+    """
+    stored_entries = ENTRIES.of(graph.state).get(plan)
+    return (
+        _EMPTY_LISTING
+        if stored_entries is None
+        else _ListingReader(plan, stored_entries, graph).read(as_master=as_master)
+    )
 
 
-class _Reader:
-    def __init__(self, plan: IssueId, known: Entries, graph: Links) -> None:
+class _ListingReader:
+    """Builds the ``PlanListing`` of one plan from its stored entries."""
+
+    def __init__(self, plan: IssueId, stored_entries: Entries, graph: Links) -> None:
         self._plan = plan
-        self._known = known
+        self._stored_entries = stored_entries
         self._graph = graph
-        self._near = graph.near(plan)
-        self._listing = Listing()
+        self._neighbours = graph.get_neighbours(plan)
+        self._listing = PlanListing()
         statement = graph.state.statements.get(Origin(plan))
         stated_evidence = statement.evidence if statement else ()
         for evidence in stated_evidence:
             self._listing.mentioned.update((evidence.link.source, evidence.link.target))
 
-    def read(self, *, as_master: bool) -> Listing:
-        added = self._find_unnamed_parts()
-        has_steps = any(entry.step for entry in self._known.entries)
-        counts_steps = has_steps and not self._has_own_issues(added)
-        for position, entry in enumerate(self._known.entries):
+    def read(self, *, as_master: bool) -> PlanListing:
+        unnamed_parts = self._find_unnamed_parts()
+        has_steps = any(entry.step for entry in self._stored_entries.entries)
+        counts_steps = has_steps and not self._tracks_work_in_separate_issues(unnamed_parts)
+        for position, entry in enumerate(self._stored_entries.entries):
             if not entry.loose or as_master or self._plan in self._graph.masters:
-                counted = (
+                counted_entry = (
                     replace(entry, ticked=entry.finished) if entry.step and counts_steps else entry
                 )
-                self._add_entry(position, counted, added.get(position, []))
+                self._add_entry(position, counted_entry, unnamed_parts.get(position, []))
         return self._listing
 
-    def _has_own_issues(self, added: Mapping[int, list[IssueId]]) -> bool:
-        """Whether people track the work by items that are no steps. The steps may then describe the same work."""
+    def _tracks_work_in_separate_issues(self, unnamed_parts: Mapping[int, list[IssueId]]) -> bool:
+        """Return whether people track the plan's work in items that are not tied to its numbered steps.
+
+        The steps may then describe the same work as those items.
+        """
         state = self._graph.state
-        paired = {item for items in added.values() for item in items}
-        if paired - self._listing.matched:  # A split has filed issues for the plan's lines.
+        paired_parts = {item for items in unnamed_parts.values() for item in items}
+        if paired_parts - self._listing.matched:  # A split has filed issues for the plan's lines.
             return False
-        if {*self._near.parts, *self._near.served_by} - paired:
+        if {*self._neighbours.parts, *self._neighbours.served_by} - paired_parts:
             return True
         # A pull request that is only listed is often history.
-        listed = (
+        listed_items = (
             item
-            for entry in self._known.entries
+            for entry in self._stored_entries.entries
             for item in entry.items
             if self._may_be_part(item, entry)
         )
-        others = filter(None, map(state.items.get, set(listed) - paired))
-        return any(item.kind is ItemKind.ISSUE for item in others)
+        other_items = filter(None, map(state.items.get, set(listed_items) - paired_parts))
+        return any(item.kind is ItemKind.ISSUE for item in other_items)
 
-    def _add_entry(self, position: int, entry: PlanEntry, unnamed: list[IssueId]) -> None:
+    def _add_entry(self, position: int, entry: PlanEntry, unnamed_parts: list[IssueId]) -> None:
+        """Add ``entry`` to the listing as a piece of work or as a goal, keeping only the items that count for
+        the viewer.
+        """
         listing = self._listing
-        named = self._near.named
+        named_items = self._neighbours.named
         items = [item for item in entry.items if self._may_be_part(item, entry)]
-        needed = {
-            item: named[item] for item in entry.requires if item in named and item not in items
+        dependencies = {
+            item: named_items[item]
+            for item in entry.requires
+            if item in named_items and item not in items
         }
-        for item in filter(named.__contains__, items):
-            listing.requires.setdefault(item, {}).update(needed)
-            for dependency in needed:
+        for item in filter(named_items.__contains__, items):
+            listing.requires.setdefault(item, {}).update(dependencies)
+            for dependency in dependencies:
                 listing.required_by.setdefault(dependency, []).append(item)
             listing.naming.setdefault(item, []).append(entry)
             if not entry.is_inferred:
                 listing.stated.add(item)
-        counted = replace(
+        counted_entry = replace(
             entry,
-            items=tuple(dict.fromkeys((*items, *unnamed))),
-            requires=tuple(needed),
-            unresolved=entry.unresolved or not all(map(self._is_found, entry.items)),
+            items=tuple(dict.fromkeys((*items, *unnamed_parts))),
+            requires=tuple(dependencies),
+            unresolved=entry.unresolved or not all(map(self._is_known_to_viewer, entry.items)),
         )
-        listing.items_at[position] = counted.items
-        if counted.items or counted.ticked is not None or counted.unresolved:
-            listing.entries.append(counted)
-        elif not (entry.items or entry.finished) and self._near.parts.keys().isdisjoint(
+        listing.items_at[position] = counted_entry.items
+        if counted_entry.items or counted_entry.ticked is not None or counted_entry.unresolved:
+            listing.entries.append(counted_entry)
+        elif not (entry.items or entry.finished) and self._neighbours.parts.keys().isdisjoint(
             entry.cites
         ):
-            listing.goals.append(counted)
+            listing.goals.append(counted_entry)
 
-    def _is_found(self, item: IssueId) -> bool:
-        """Whether the viewer can tell that ``item`` exists. A hidden item and a missing one look the same."""
+    def _is_known_to_viewer(self, item: IssueId) -> bool:
+        """Return whether the viewer can tell that ``item`` exists. A hidden item and a missing one look the same."""
         exists = item in self._listing.mentioned or item in self._graph.state.items
         return exists and self._graph.sees(item.repo)
 
     def _find_unnamed_parts(self) -> Mapping[int, list[IssueId]]:
-        """Find, by position, the parts that a split filed for an entry or that have its words as their title."""
+        """Return the parts that belong to an entry without being named in it, by the position of the entry.
+
+        These are the parts that a split filed for the entry, or whose title matches the entry's words.
+        """
         state = self._graph.state
-        served = SERVED.of(state).get(self._plan)
+        filed_lines = SERVED.of(state).get(self._plan)
         matches = MATCHED.of(state).get(self._plan, ())
-        found = defaultdict[int, list[IssueId]](list)
-        if not served and not matches:
-            return found
-        entries = self._known.entries
+        parts_by_position = defaultdict[int, list[IssueId]](list)
+        if not filed_lines and not matches:
+            return parts_by_position
+        entries = self._stored_entries.entries
         positions = {entry.start: position for position, entry in enumerate(entries)}
-        current_lines = served.lines if served and served.text == self._known.text else ()
+        current_lines = (
+            filed_lines.lines
+            if filed_lines and filed_lines.text == self._stored_entries.text
+            else ()
+        )
         for line in current_lines:
-            if line.item and line.item in self._near.parts and line.start in positions:
-                found[positions[line.start]].append(line.item)
-        filed = {item for items in found.values() for item in items}
+            if line.item and line.item in self._neighbours.parts and line.start in positions:
+                parts_by_position[positions[line.start]].append(line.item)
+        filed_parts = {item for items in parts_by_position.values() for item in items}
         for position, part in matches:
-            is_free = (
-                position not in found and position < len(entries) and not entries[position].items
+            is_entry_free = (
+                position not in parts_by_position
+                and position < len(entries)
+                and not entries[position].items
             )
-            if is_free and part in self._near.parts and part not in filed:
-                found[position].append(part)
+            if is_entry_free and part in self._neighbours.parts and part not in filed_parts:
+                parts_by_position[position].append(part)
                 self._listing.matched.add(part)
-        return found
+        return parts_by_position
 
     def _may_be_part(self, item: IssueId, entry: PlanEntry) -> bool:
-        """Whether a listed ``item`` is work of the plan: a list may also name the parent, or siblings."""
-        near = self._near
-        if item in near.parts or item in near.served_by:
+        """Return whether ``item``, which ``entry`` lists, is work of the plan. A list may also name the
+        parent or siblings.
+        """
+        neighbours = self._neighbours
+        if item in neighbours.parts or item in neighbours.served_by:
             return True
-        if item not in near.named or item in near.parents:
+        if item not in neighbours.named or item in neighbours.parents:
             return False
-        if entry.is_inferred and item in near.needed_by:
+        if entry.is_inferred and item in neighbours.needed_by:
             return False  # As a part it would not wait for the plan.
-        if entry.is_inferred and entry.citing and item in near.needs:
+        if entry.is_inferred and entry.citing and item in neighbours.needs:
             return False  # As a part it would not hold up the other parts.
-        theirs = ENTRIES.of(self._graph.state).get(item) if item in near.named_by else None
-        is_mutual = theirs is not None and any(
-            self._plan in entry.items for entry in theirs.entries
+        entries_of_item = (
+            ENTRIES.of(self._graph.state).get(item) if item in neighbours.named_by else None
+        )
+        is_mutual = entries_of_item is not None and any(
+            self._plan in entry.items for entry in entries_of_item.entries
         )
         return not is_mutual or self._plan in self._graph.masters

@@ -1,4 +1,4 @@
-"""The neighbours of one item in the graph of work."""
+"""Defines the record of one item's neighbours in the graph of work."""
 
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
@@ -6,36 +6,39 @@ from typing import NamedTuple
 from bot.record.link import Link
 from bot.vocabulary import IssueId
 
-Ends = Mapping[IssueId, Link]
-"""Items, each with the link that leads to it."""
-NONE: Ends = {}
+LinkedItems = Mapping[IssueId, Link]
+"""A mapping from items to the link that leads to each of them."""
+NO_LINKED_ITEMS: LinkedItems = {}
 
 
-class Near(NamedTuple):
-    """The other ends of one item's confirmed links. ``served_by``: its work besides parts.
+class Neighbours(NamedTuple):
+    """The items at the other ends of one item's confirmed links, grouped by relation."""
 
-    ``named``: the items that its description names, and ``named_by`` the reverse; only for descriptions with entries.
-    ``unconfirmed``: links that only their source states, written by somebody without triage rights.
-    """
-
-    parents: Ends = NONE
-    parts: Ends = NONE
-    serves: Ends = NONE
-    served_by: Ends = NONE
-    needs: Ends = NONE
-    needed_by: Ends = NONE
-    originals: Ends = NONE
-    duplicates: Ends = NONE
-    closes: Ends = NONE
-    closed_by: Ends = NONE
-    implements: Ends = NONE
-    """At a pull request: the issues that it implements, whether that is stated or inferred."""
-    implemented_by: Ends = NONE
-    named: Ends = NONE
-    named_by: Ends = NONE
+    parents: LinkedItems = NO_LINKED_ITEMS
+    parts: LinkedItems = NO_LINKED_ITEMS
+    serves: LinkedItems = NO_LINKED_ITEMS
+    """The items whose work includes this item, other than its parents."""
+    served_by: LinkedItems = NO_LINKED_ITEMS
+    """The work of this item other than its parts: the items that implement it, and those that it coordinates."""
+    needs: LinkedItems = NO_LINKED_ITEMS
+    """The items that this item depends on."""
+    needed_by: LinkedItems = NO_LINKED_ITEMS
+    originals: LinkedItems = NO_LINKED_ITEMS
+    """The items of which this item is a duplicate."""
+    duplicates: LinkedItems = NO_LINKED_ITEMS
+    closes: LinkedItems = NO_LINKED_ITEMS
+    closed_by: LinkedItems = NO_LINKED_ITEMS
+    implements: LinkedItems = NO_LINKED_ITEMS
+    """For a pull request, the issues that it implements, whether that is stated or inferred."""
+    implemented_by: LinkedItems = NO_LINKED_ITEMS
+    named: LinkedItems = NO_LINKED_ITEMS
+    """The items that this item's description names. It is filled only if that description has plan entries."""
+    named_by: LinkedItems = NO_LINKED_ITEMS
+    """The items whose description has plan entries and names this item."""
     unconfirmed: Sequence[Link] = ()
+    """The links that only their source item states, in a text written by somebody without triage rights."""
 
     @property
-    def solved_by(self) -> Ends:
+    def solving_items(self) -> LinkedItems:
         """The items that close this one, and the pull requests that implement it."""
         return {**self.implemented_by, **self.closed_by} if self.implemented_by else self.closed_by

@@ -1,4 +1,4 @@
-"""Recognizes open issues that nobody could start: discussions, lists, and epics whose parts are done."""
+"""Recognizes open issues that are not work that anybody could start: discussions, lists, and finished epics."""
 
 from collections.abc import Callable
 from itertools import product
@@ -13,64 +13,81 @@ from bot.vocabulary import IssueId, ItemKind, Permission
 from bot.work.graph import Graph
 
 
-def _digest_labels(*names: str) -> frozenset[str]:
-    """Return the digests of ``names``, also as in ``type: epic``, ``kind/epic`` and ``C-epic``."""
+def _compute_label_digests(*names: str) -> frozenset[str]:
+    """Return the digests of the labels ``names``, and of variants such as ``type: epic``, ``kind/epic`` and
+    ``C-epic``.
+    """
     prefixes = ("", "c-", *map("".join, product(("type", "kind"), (":", ":-", "/"))))
     return frozenset(digest(prefix + name) for prefix, name in product(prefixes, names))
 
 
-_EPIC = _digest_labels(
+_EPIC_LABEL_DIGESTS = _compute_label_digests(
     "epic", "tracking", "tracking-issue", "meta-issue", "master-issue", "umbrella", "roadmap"
 )
-_DISCUSSION = _digest_labels(
+_DISCUSSION_LABEL_DIGESTS = _compute_label_digests(
     "discussion", "discuss", "needs-discussion", "brainstorming", "rfc", "débat", "à-discuter"
 )
 
 
 def has_epic_label(item: IssueId, state: State) -> bool:
-    return not _EPIC.isdisjoint(marked(item, state).marks.labels)
+    return not _EPIC_LABEL_DIGESTS.isdisjoint(marked(item, state).marks.labels)
 
 
 def is_discussion(item: IssueId, state: State) -> bool:
+    """Return whether the title or a label of ``item`` marks it as a discussion."""
     marks = marked(item, state).marks
-    return marks.discussion_title or not _DISCUSSION.isdisjoint(marks.labels)
+    return marks.discussion_title or not _DISCUSSION_LABEL_DIGESTS.isdisjoint(marks.labels)
 
 
-def is_standing_list(issue: IssueId, graph: Graph) -> bool:
-    """Whether ``issue`` is a bot's checklist, dashboard or periodic report that nobody made a part of a plan."""
+def is_bot_maintained_list(issue: IssueId, graph: Graph) -> bool:
+    """Return whether ``issue`` is a bot's checklist, dashboard or periodic report that nobody made a part of a plan."""
     state = graph.state
     if marked(issue, state).marks.list_title:
         author = state.items[issue].author
         is_ecos = state.app is not None and author.id == state.app.user
-        return is_mute(author, issue.repo, state) and not is_ecos and not graph.wholes(issue)
-    known = ENTRIES.of(state).get(issue)
-    if known is None or not known.by_bot or known.criteria or graph.wholes(issue):
+        return (
+            is_mute(author, issue.repo, state)
+            and not is_ecos
+            and not graph.find_containing_items(issue)
+        )
+    stored_entries = ENTRIES.of(state).get(issue)
+    if (
+        stored_entries is None
+        or not stored_entries.by_bot
+        or stored_entries.criteria
+        or graph.find_containing_items(issue)
+    ):
         return False
-    return any(entry.ticked is not None for entry in known.entries)
+    return any(entry.ticked is not None for entry in stored_entries.entries)
 
 
-def is_bare_list(issue: IssueId, graph: Graph) -> bool:
-    """Whether all entries of ``issue`` are other items, and none counts because it is unconfirmed or not found."""
-    known = ENTRIES.of(graph.state).get(issue)
-    entries = [entry for entry in known.entries if not entry.loose] if known else []
-    if not entries or graph.parts(issue):
+def is_list_of_uncounted_items(issue: IssueId, graph: Graph) -> bool:
+    """Return whether ``issue`` only lists other items, none of which counts as a part, being unconfirmed or
+    not found.
+    """
+    stored_entries = ENTRIES.of(graph.state).get(issue)
+    entries = (
+        [entry for entry in stored_entries.entries if not entry.loose] if stored_entries else []
+    )
+    if not entries or graph.find_parts(issue):
         return False
     if any(entry.in_passing or not (entry.items or entry.unresolved) for entry in entries):
         return False
     statement = graph.state.statements.get(Origin(issue))
     if statement is None or not statement.provenance.right.covers(Permission.TRIAGE):
         return True
-    return any(entry.unresolved for entry in graph.listing(issue).entries)
+    return any(entry.unresolved for entry in graph.get_listing(issue).entries)
 
 
 def is_finished_epic(issue: IssueId, graph: Graph, is_done: Callable[[IssueId], bool]) -> bool:
-    """Whether ``issue``, which has no open part, consists of parts and has no box or goal of its own left.
+    """Return whether ``issue`` consists only of its parts, some of which are done, and has no checkbox or goal left.
 
-    Parts that were split off an issue leave its own work to do. So it takes a list of the parts, a label such as
-    ``epic``, or several parts that people filed.
+    The caller must know that the issue has no open part. An issue from which parts were merely split off
+    still has work of its own. So an issue counts as an epic only if it lists its parts, has a label such as
+    ``epic``, or has several parts that people filed.
     """
     state = graph.state
-    listing = graph.listing(issue)
+    listing = graph.get_listing(issue)
     if listing.goals or any(
         entry.ticked is False and not entry.items and not entry.unresolved
         for entry in listing.entries
@@ -78,7 +95,7 @@ def is_finished_epic(issue: IssueId, graph: Graph, is_done: Callable[[IssueId], 
         return False
     parts = [
         part
-        for part in graph.parts(issue)
+        for part in graph.find_parts(issue)
         if part in state.items and state.items[part].kind is ItemKind.ISSUE
     ]
     if not any(map(is_done, parts)):

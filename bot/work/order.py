@@ -1,4 +1,4 @@
-"""The order of ready work, and open items sorted by their status."""
+"""Ranks the items that are ready to start, and groups open items by their status."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cache
@@ -11,76 +11,90 @@ from bot.state.feature_tables.claims import marked
 from bot.state.feature_tables.plans import DIGESTS
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
-from bot.work.changes import TABLES
-from bot.work.graph import reached
-from bot.work.plan import scope
-from bot.work.reasons import TAKEN, Status
+from bot.work.changes import WORK_MODEL_TABLES
+from bot.work.graph import find_reachable
+from bot.work.plan import find_remaining_items
+from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.references import find_items_with_references
 from bot.work.status import Work, is_workable
 
-COUNTED = 100
-"""The cap on the count of items that wait for one item."""
-IDLE_DAYS = 365
+MAX_COUNTED_DEPENDENTS = 100
+"""When the items that wait for one item are counted, counting stops at this number."""
+IDLE_AFTER_DAYS = 365
+"""An item ranks as idle once it has had no activity for more than this many days."""
 
 
 @dataclass(frozen=True, slots=True)
-class Ranked:
-    """``frees``: how many open items it blocks, transitively. ``path``: the length of its longest path to a master
-    issue, ``plan``. ``priority``: its own, or a higher one inherited from an item that waits for it. ``idle``: it had
-    no activity for a year.
-    """
+class RankedItem:
+    """A ready item with the figures that decide how soon it should be started."""
 
     item: IssueId
     frees: int
+    """The number of open items that the item blocks, directly or indirectly."""
     path: int
+    """The length of the item's longest path to a master issue."""
     plan: IssueId | None
+    """The master issue at the end of that longest path, if there is one."""
     priority: int
+    """The item's own priority, or a higher one that it inherits from an item that waits for it. 0 is the highest."""
     created: Instant
     idle: bool = False
+    """Whether the item has had no activity for a year."""
 
-    def urgency(self) -> tuple[int, ...]:
-        """The sort key, without age."""
+    def get_urgency_key(self) -> tuple[int, ...]:
+        """Return the part of the sort key that ignores the item's age. More urgent items have smaller keys."""
         return self.priority > 0, -self.frees, -self.path, self.priority
 
-    def order(self) -> tuple[int, ...]:
-        return *self.urgency(), self.idle, self.created, self.item.repo, self.item.number
+    def get_sort_key(self) -> tuple[int, ...]:
+        """Return the key that sorts items by urgency, then active before idle, then the oldest first."""
+        return *self.get_urgency_key(), self.idle, self.created, self.item.repo, self.item.number
 
 
 @dataclass(frozen=True, slots=True)
-class Sorted:
-    """Open items: the ``ready`` ones, the best first, and the ``others`` with their status."""
+class ItemsByStatus:
+    """Open items, divided into the ranked ready ones and all others."""
 
-    ready: Sequence[Ranked]
+    ready: Sequence[RankedItem]
+    """The ready items, the best one to start first."""
     others: Mapping[IssueId, Status]
+    """The items that are not ready, each with its status."""
 
-    def having(self, *statuses: Status) -> list[IssueId]:
+    def list_with_status(self, *statuses: Status) -> list[IssueId]:
+        """List the items that are not ready and have one of ``statuses``."""
         return [item for item, status in self.others.items() if status in statuses]
 
-    def counts(self) -> dict[str, int]:
-        """As replies and tools show them; ``on_hold`` only if there are any."""
+    def count_by_status(self) -> dict[str, int]:
+        """Return the numbers of ready, taken and blocked items, as replies and tools show them.
+
+        The key ``on_hold`` is present only if any item is on hold.
+        """
         statuses = [*self.others.values()]
-        held = statuses.count(Status.ON_HOLD)
+        on_hold_count = statuses.count(Status.ON_HOLD)
         return {
             "ready": len(self.ready),
-            "taken": sum(map(statuses.count, TAKEN)),
+            "taken": sum(map(statuses.count, TAKEN_STATUSES)),
             "blocked": statuses.count(Status.BLOCKED),
-            **({"on_hold": held} if held else {}),
+            **({"on_hold": on_hold_count} if on_hold_count else {}),
         }
 
 
 @dataclass(frozen=True, slots=True)
-class Selection:
-    """The items in ``repos`` that have all ``labels`` and none of those ``without``; labels are digests."""
+class ItemFilter:
+    """A filter that selects items by repository and labels."""
 
     repos: Collection[RepoId] | None = None
+    """The repositories in which an item must be, or None for any repository."""
     labels: tuple[str, ...] = ()
+    """The digests of the labels that an item must all have."""
     without: tuple[str, ...] = ()
+    """The digests of the labels that an item must not have."""
     only: IssueId | None = None
-    """If set, no other item is selected."""
+    """If this is set, no item other than this one is selected."""
     unblocked: tuple[IssueId, ...] = ()
     """Blocked issues that a runner may take, since they can begin in a joint run."""
 
-    def has(self, item: IssueId, state: State) -> bool:
+    def matches(self, item: IssueId, state: State) -> bool:
+        """Return whether ``item`` passes the filter."""
         if self.only not in (None, item):
             return False
         if self.repos is not None and item.repo not in self.repos:
@@ -88,48 +102,58 @@ class Selection:
         if not self.labels and not self.without:
             return True
         marks = marked(item, state).marks
-        own = {*marks.labels, *marks.skills}
-        return own.issuperset(self.labels) and own.isdisjoint(self.without)
+        item_labels = {*marks.labels, *marks.skills}
+        return item_labels.issuperset(self.labels) and item_labels.isdisjoint(self.without)
 
-    def of(self, found: Sorted, state: State) -> Sorted:
-        if self == Selection():
-            return found
-        ready = [one for one in found.ready if self.has(one.item, state)]
-        return Sorted(
-            ready, {one: its for one, its in found.others.items() if self.has(one, state)}
+    def filter_items(self, groups: ItemsByStatus, state: State) -> ItemsByStatus:
+        """Return ``groups`` with only the items that pass the filter."""
+        if self == ItemFilter():
+            return groups
+        ready = [rank for rank in groups.ready if self.matches(rank.item, state)]
+        return ItemsByStatus(
+            ready,
+            {item: status for item, status in groups.others.items() if self.matches(item, state)},
         )
 
 
-_Way = tuple[int, IssueId]
+_PathToMaster = tuple[int, IssueId]
 """The distance to a master issue, and that issue."""
 
 
 class Ranker:
-    """Urgency propagates from an item to its work and its dependencies. Paths within a cycle do not count."""
+    """Computes the ranks of ready items.
+
+    Urgency propagates from an item to its work and to its dependencies. Paths within a cycle do not count.
+    """
 
     def __init__(self, work: Work) -> None:
         self._work = work
-        dependents = self._dependents = cache(work.dependents)
-        self._later = cache(lambda item: (*dependents(item), *work.served(item)))
-        self._numbered: dict[IssueId, int] = {}
-        self._passed: dict[IssueId, tuple[int, _Way | None]] = {}
+        dependents = self._list_blocked_items = cache(work.list_blocked_items)
+        self._list_waiting_items = cache(
+            lambda item: (*dependents(item), *work.list_open_containing_items(item))
+        )
+        self._low_links: dict[IssueId, int] = {}
+        self._propagated_urgency: dict[IssueId, tuple[int, _PathToMaster | None]] = {}
 
-    def ranked(self, item: IssueId) -> Ranked:
+    def rank_item(self, item: IssueId) -> RankedItem:
+        """Return ``item`` with the figures that decide its rank."""
         state = self._work.state
-        frees = 0
+        blocked_count = 0
         priority = marked(item, state).marks.priority
-        way = None
+        path_to_master = None
         if item in state.links_of:
-            for group in components((item,), self._later, self._numbered):
-                self._pass_on(group)
-            passed, way = self._passed[item]
-            priority = passed if passed < USUAL_PRIORITY else priority
-            frees = len([*islice(reached(item, self._dependents), COUNTED)])
-        idle = self._work.idle_days(item) > IDLE_DAYS
-        path, plan = way or (0, None)
-        return Ranked(
+            for component in components((item,), self._list_waiting_items, self._low_links):
+                self._propagate_urgency(component)
+            inherited_priority, path_to_master = self._propagated_urgency[item]
+            priority = inherited_priority if inherited_priority < USUAL_PRIORITY else priority
+            blocked_count = len(
+                [*islice(find_reachable(item, self._list_blocked_items), MAX_COUNTED_DEPENDENTS)]
+            )
+        idle = self._work.count_idle_days(item) > IDLE_AFTER_DAYS
+        path, plan = path_to_master or (0, None)
+        return RankedItem(
             item=item,
-            frees=frees,
+            frees=blocked_count,
             path=path,
             plan=plan,
             priority=priority,
@@ -137,14 +161,22 @@ class Ranker:
             idle=idle,
         )
 
-    def _pass_on(self, group: list[IssueId]) -> None:
+    def _propagate_urgency(self, component: list[IssueId]) -> None:
+        """Store the priority and the longest path to a master issue for each item of a strongly connected component.
+
+        Both are derived from the items that wait for the component, which must have been handled before.
+        """
         work = self._work
-        propagated = self._passed
+        propagated = self._propagated_urgency
         inherited_by_item = {
-            item: [propagated[waiting] for waiting in self._later(item) if waiting in propagated]
-            for item in group
+            item: [
+                propagated[waiting]
+                for waiting in self._list_waiting_items(item)
+                if waiting in propagated
+            ]
+            for item in component
         }
-        own_priorities = (marked(item, work.state).marks.priority for item in group)
+        own_priorities = (marked(item, work.state).marks.priority for item in component)
         inherited_priorities = (
             priority for urgencies in inherited_by_item.values() for priority, _ in urgencies
         )
@@ -155,50 +187,68 @@ class Ranker:
             propagated[item] = top_priority, max(paths, default=own_path)
 
 
-def is_backlog(item: IssueId, work: Work) -> bool:
-    """Whether ``item`` is listed when no plan is named: an open issue, but no master issue or digest thread."""
-    special = item in work.masters or item in DIGESTS.of(work.state)
-    return not special and is_workable(item, work.state) and work.sees(item.repo)
+def is_in_backlog(item: IssueId, work: Work) -> bool:
+    """Return whether ``item`` is listed as work when no plan is named.
+
+    That is so for a visible, workable issue that is neither a master issue nor the thread of a digest.
+    """
+    is_special = item in work.masters or item in DIGESTS.of(work.state)
+    return not is_special and is_workable(item, work.state) and work.sees(item.repo)
 
 
-def open_items(work: Work, plan: IssueId | None = None) -> Iterable[IssueId]:
-    """The open items of ``plan``; without a plan, the whole backlog."""
+def find_open_items(work: Work, plan: IssueId | None = None) -> Iterable[IssueId]:
+    """Return the open items of ``plan``, or the whole backlog if no plan is given."""
     if plan is not None:
-        return scope(plan, work)
-    return (one for one in work.state.items if is_backlog(one, work))
+        return find_remaining_items(plan, work)
+    return (item for item in work.state.items if is_in_backlog(item, work))
 
 
-def may_have(status: Status, items: Iterable[ItemSnapshot], work: Work) -> Iterable[ItemSnapshot]:
-    """``items`` without most of those that lack ``status``. It is much faster than to ask for the status of each."""
+def prefilter_by_status(
+    status: Status, items: Iterable[ItemSnapshot], work: Work
+) -> Iterable[ItemSnapshot]:
+    """Return ``items`` without most of those that cannot have ``status``.
+
+    This is much faster than computing the status of each item, but the result may still contain items with
+    another status.
+    """
     state = work.state
-    states = {
+    possible_states = {
         Status.DONE: (ItemState.CLOSED, ItemState.MERGED),
         Status.DROPPED: (ItemState.CLOSED,),
         Status.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
     }.get(status, (ItemState.OPEN,))
-    items = (one for one in items if one.state in states)
+    items = (item for item in items if item.state in possible_states)
     if status in (Status.DONE, Status.READY):
         return items
     if status is Status.BLOCKED:
-        stating = find_items_with_references(state)
+        items_with_references = find_items_with_references(state)
         linked = state.with_out_of_reach().links_of
-        return (item for item in items if item.id in linked or item.id in stating)
+        return (item for item in items if item.id in linked or item.id in items_with_references)
     # Without links and rows in these tables, an issue in a usual repository is ready or done.
-    special = {*state.links_of, *work.masters}.union(*(table.of(state) for table in TABLES))
-    homes = state.repositories.items()
-    usual = {repo for repo, one in homes if one.installation and not one.snapshot.archived}
-    issue = ItemKind.ISSUE
+    special_items = {*state.links_of, *work.masters}.union(
+        *(table.of(state) for table in WORK_MODEL_TABLES)
+    )
+    repositories = state.repositories.items()
+    usual_repos = {
+        repo
+        for repo, repository in repositories
+        if repository.installation and not repository.snapshot.archived
+    }
+    issue_kind = ItemKind.ISSUE
     return (
-        one
-        for one in items
-        if one.kind is not issue or one.id in special or one.id.repo not in usual
+        item
+        for item in items
+        if item.kind is not issue_kind
+        or item.id in special_items
+        or item.id.repo not in usual_repos
     )
 
 
-def sort_out(items: Iterable[IssueId], work: Work) -> Sorted:
+def group_by_status(items: Iterable[IssueId], work: Work) -> ItemsByStatus:
+    """Compute the status of each of ``items``, and rank those that are ready."""
     ranker = Ranker(work)
-    statuses = {one: work.status(one) for one in items}
-    ready = [ranker.ranked(one) for one, status in statuses.items() if status is Status.READY]
-    for one in ready:
-        del statuses[one.item]
-    return Sorted(sorted(ready, key=Ranked.order), statuses)
+    statuses = {item: work.get_status(item) for item in items}
+    ready = [ranker.rank_item(item) for item, status in statuses.items() if status is Status.READY]
+    for rank in ready:
+        del statuses[rank.item]
+    return ItemsByStatus(sorted(ready, key=RankedItem.get_sort_key), statuses)

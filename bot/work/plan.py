@@ -1,4 +1,4 @@
-"""The work of a plan: its pieces, how many are done, and all open items that must end before it can."""
+"""Computes the work of a plan: its pieces, how many of them are done, and the open items that it still waits for."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -8,119 +8,148 @@ from bot.record.fact import PlanEntry
 from bot.record.link import Origin
 from bot.state.feature_tables.plans import ENTRIES
 from bot.vocabulary import IssueId, ItemKind, Relation
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 from bot.work.reasons import Status
 from bot.work.status import Work
 
 
 @dataclass(frozen=True, slots=True)
 class Piece:
-    """One piece of work: an ``entry``, or a linked item. Its ``items`` decide its status, else its checkbox does.
-
-    ``end``: done, dropped, or ``None`` while it is open.
-    """
+    """One unit of a plan's work: an entry of its description, or a linked item."""
 
     items: tuple[IssueId, ...]
+    """The items that decide the status of the piece. If there are none, the entry's checkbox decides."""
     end: Status | None
+    """``DONE`` or ``DROPPED``, or None while the piece is open."""
     entry: PlanEntry | None = None
+    """The plan's entry for this piece, or None if the piece is only a linked item."""
 
 
 @dataclass(frozen=True, slots=True)
-class Progress:
+class PlanProgress:
+    """The pieces of a plan with their statuses, and its acceptance criteria."""
+
     pieces: tuple[Piece, ...]
     criteria: tuple[PlanEntry, ...] = ()
-    """The boxes that say when the work is finished. They are no pieces."""
+    """The checkboxes that say when the work is finished. They do not count as pieces."""
 
     @property
     def criteria_met(self) -> int:
+        """The number of acceptance criteria that are ticked."""
         return sum(bool(criterion.ticked) for criterion in self.criteria)
 
-    def ended(self, end: Status | None) -> list[Piece]:
-        return [one for one in self.pieces if one.end is end]
+    def list_pieces_with_status(self, final_status: Status | None) -> list[Piece]:
+        """List the pieces that ended with ``final_status``, or the open pieces if it is None."""
+        return [piece for piece in self.pieces if piece.end is final_status]
 
     @property
     def done(self) -> int:
-        return len(self.ended(Status.DONE))
+        """The number of pieces that are done."""
+        return len(self.list_pieces_with_status(Status.DONE))
 
     @property
     def dropped(self) -> int:
-        return len(self.ended(Status.DROPPED))
+        """The number of pieces that were dropped."""
+        return len(self.list_pieces_with_status(Status.DROPPED))
 
     @property
     def total(self) -> int:
-        """Dropped pieces do not count."""
+        """The number of pieces, not counting dropped ones."""
         return len(self.pieces) - self.dropped
 
     @property
     def items(self) -> set[IssueId]:
-        return {item for one in self.pieces for item in one.items}
+        """The items of all pieces."""
+        return {item for piece in self.pieces for item in piece.items}
 
     @property
     def tasks(self) -> list[PlanEntry]:
-        """The entries that stand for no item."""
-        return [one.entry for one in self.pieces if one.entry and not one.items]
+        """The plan's entries that are pieces of work but have no issue or pull request."""
+        return [piece.entry for piece in self.pieces if piece.entry and not piece.items]
 
 
-def progress(plan: IssueId, work: Work) -> Progress:
-    """The entries in their order, then the other linked work, then the duplicates of other pieces."""
-    known: Progress | None = work.progresses.get(plan)
-    if known is None:
-        known = work.progresses[plan] = _count_progress(plan, work)
-    return known
+def compute_progress(plan: IssueId, work: Work) -> PlanProgress:
+    """Return the pieces of ``plan`` with their statuses. The result is cached in ``work``.
+
+    The entries come first, in their order, then the other linked work, and then the duplicates of other
+    pieces.
+    """
+    plan_progress: PlanProgress | None = work.progress_cache.get(plan)
+    if plan_progress is None:
+        plan_progress = work.progress_cache[plan] = _build_progress(plan, work)
+    return plan_progress
 
 
-def _count_progress(plan: IssueId, work: Work) -> Progress:
-    entries = work.entries(plan)
-    known = filter(work.state.items.__contains__, sorted(work.work_of(plan)))
-    originals = {item: work.original(item) for item in known}
-    pulls = {item for item in originals if is_pull(item, work)}
+def _build_progress(plan: IssueId, work: Work) -> PlanProgress:
+    """Build the result of :func:`compute_progress`, without using the cache."""
+    entries = work.list_entries(plan)
+    known_work_items = filter(work.state.items.__contains__, sorted(work.find_work_items(plan)))
+    originals = {item: work.resolve_duplicate(item) for item in known_work_items}
+    pulls = {item for item in originals if is_pull_request(item, work)}
     issues = {*originals, *originals.values()} - pulls
-    solving = _find_solving_pulls(pulls, issues, work)
+    solving_pulls = _find_solving_pulls(pulls, issues, work)
     pieces: list[Piece] = []
-    counted = {plan}
+    counted_items = {plan}
     for entry in entries:
-        named = [item for item in entry.items if item in work.state.items]
-        items = tuple(dict.fromkeys(work.original(item) for item in named if item not in solving))
+        named_items = [item for item in entry.items if item in work.state.items]
+        items = tuple(
+            dict.fromkeys(
+                work.resolve_duplicate(item) for item in named_items if item not in solving_pulls
+            )
+        )
         if items:
             # One pull request may do what several entries ask for.
-            if not counted.issuperset(items) or all(is_pull(item, work) for item in items):
-                pieces.append(Piece(items, end_of(items, work), entry))
-                counted.update(items)
-        elif not named and (entry.ticked is not None or entry.unresolved):
+            if not counted_items.issuperset(items) or all(
+                is_pull_request(item, work) for item in items
+            ):
+                pieces.append(Piece(items, combine_final_statuses(items, work), entry))
+                counted_items.update(items)
+        elif not named_items and (entry.ticked is not None or entry.unresolved):
             pieces.append(Piece((), Status.DONE if entry.ticked else None, entry))
-    solving |= pulls.intersection(item for entry in entries for item in entry.cites)
+    solving_pulls |= pulls.intersection(item for entry in entries for item in entry.cites)
     # A pull request that names several of the issues delivers them, although it may not close them.
-    solving.update(pull for pull in pulls if len(issues & _find_mentioned(pull, work)) > 1)
+    solving_pulls.update(
+        pull for pull in pulls if len(issues & _find_mentioned_items(pull, work)) > 1
+    )
     for item, original in originals.items():
-        if original not in counted and item not in solving:
-            pieces.append(Piece((original,), work.end(original)))
-            counted.add(original)
-    times = Counter(originals.values())
+        if original not in counted_items and item not in solving_pulls:
+            pieces.append(Piece((original,), work.get_final_status(original)))
+            counted_items.add(original)
+    original_counts = Counter(originals.values())
     for item, original in originals.items():
-        if original != item and times[original] > 1:
+        if original != item and original_counts[original] > 1:
             pieces.append(Piece((item,), Status.DROPPED))
-    listed = ENTRIES.of(work.state).get(plan)
-    return Progress(tuple(pieces), listed.criteria if listed else ())
+    stored_entries = ENTRIES.of(work.state).get(plan)
+    return PlanProgress(tuple(pieces), stored_entries.criteria if stored_entries else ())
 
 
 def _find_solving_pulls(pulls: set[IssueId], issues: set[IssueId], work: Work) -> set[IssueId]:
-    """Find the ``pulls`` that are one piece with one of the ``issues``."""
+    """Return the ``pulls`` that close or implement one of ``issues``, and so form a single piece with that issue."""
     return {
         pull
         for pull in pulls
-        if not issues.isdisjoint((*work.near(pull).closes, *work.near(pull).implements))
+        if not issues.isdisjoint(
+            (*work.get_neighbours(pull).closes, *work.get_neighbours(pull).implements)
+        )
     }
 
 
-def find_tied_items(item: IssueId, work: Work) -> set[IssueId]:
-    """For a pull request in a plan, find the items that decide whether it is a piece of its own."""
-    if not is_pull(item, work) or not work.wholes(item):
+def find_items_tied_to_pull(item: IssueId, work: Work) -> set[IssueId]:
+    """Return the items that ``item`` closes, implements or mentions, if it is a pull request in a plan.
+
+    These items decide whether the pull request is a piece of its own.
+    """
+    if not is_pull_request(item, work) or not work.find_containing_items(item):
         return set()
-    return {*work.near(item).closes, *work.near(item).implements, *_find_mentioned(item, work)}
+    return {
+        *work.get_neighbours(item).closes,
+        *work.get_neighbours(item).implements,
+        *_find_mentioned_items(item, work),
+    }
 
 
-def _find_mentioned(pull: IssueId, work: Work) -> set[IssueId]:
-    """Find the visible items that the description of ``pull`` mentions without a relation."""
+def _find_mentioned_items(pull: IssueId, work: Work) -> set[IssueId]:
+    """Return the visible items that the description of ``pull`` mentions without stating a relation."""
     statement = work.state.statements.get(Origin(pull))
     stated_evidence = statement.evidence if statement else ()
     links = (evidence.link for evidence in stated_evidence)
@@ -131,88 +160,110 @@ def _find_mentioned(pull: IssueId, work: Work) -> set[IssueId]:
     }
 
 
-def contained(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
-    """The work of ``plan`` at any depth, open or not, parents first. Each maps to its parent nearest to the plan.
+def find_contained_work(plan: IssueId, work: Work) -> dict[IssueId, IssueId]:
+    """Return the work of ``plan`` at any depth, open or not, with parents before their parts.
 
-    An open pull request that solves a piece is included, although it is not a piece itself.
+    Each item maps to its parent that is nearest to the plan. An open pull request that solves a piece is
+    included, although it is not a piece itself.
     """
     parents: dict[IssueId, IssueId] = {}
     queue = [plan]
-    for whole in queue:
-        pieces = (one for piece in progress(whole, work).pieces for one in piece.items)
-        for item in (*pieces, *filter(work.is_open, work.work_of(whole))):
+    for parent in queue:
+        piece_items = (
+            piece_item
+            for piece in compute_progress(parent, work).pieces
+            for piece_item in piece.items
+        )
+        for item in (*piece_items, *filter(work.is_open, work.find_work_items(parent))):
             if item != plan and item not in parents:
-                parents[item] = whole
-                if has_work(item, work):
+                parents[item] = parent
+                if has_own_work_items(item, work):
                     queue.append(item)
     return parents
 
 
-def has_work(item: IssueId, work: Work) -> bool:
-    """Whether ``item`` brings work of its own into a plan. A dropped item does not."""
-    return bool(work.work_of(item)) and work.end(item) is not Status.DROPPED
+def has_own_work_items(item: IssueId, work: Work) -> bool:
+    """Return whether ``item`` has work items of its own that it brings into a plan. A dropped item brings none."""
+    return bool(work.find_work_items(item)) and work.get_final_status(item) is not Status.DROPPED
 
 
-def scope(plan: IssueId, work: Work) -> set[IssueId]:
-    """The open items in the work of ``plan``, at any depth, and all items that they or the plan wait for."""
+def find_remaining_items(plan: IssueId, work: Work) -> set[IssueId]:
+    """Return the open items in the work of ``plan``, at any depth, and all open items that they or the plan
+    wait for.
+    """
 
-    def onward(item: IssueId) -> Iterator[IssueId]:
-        if item != plan and work.end(item) is Status.DROPPED:
+    def find_required_items(item: IssueId) -> Iterator[IssueId]:
+        if item != plan and work.get_final_status(item) is Status.DROPPED:
             return
-        if work.work_of(item):
-            yield from progress(item, work).items
-        yield from (one.item for one in work.blockers(item) if work.is_open(one.item))
+        if work.find_work_items(item):
+            yield from compute_progress(item, work).items
+        yield from (
+            blocker.item for blocker in work.find_blockers(item) if work.is_open(blocker.item)
+        )
         if item != plan and not work.is_open(item):
             return
-        for entry in work.entries(item):
+        for entry in work.list_entries(item):
             if not entry.items and not entry.ticked:
-                yield from filter(work.is_open, map(work.original, entry.requires))
+                yield from filter(work.is_open, map(work.resolve_duplicate, entry.requires))
 
-    return {*filter(work.is_open, reached(plan, onward))}
+    return {*filter(work.is_open, find_reachable(plan, find_required_items))}
 
 
 def list_open_tasks(plan: IssueId, work: Work) -> dict[IssueId, list[PlanEntry]]:
-    """List the open entries that have no issue, for ``plan`` and for each open plan inside it."""
-    inner = (
+    """Map ``plan``, and each open plan inside it, to its unticked entries that have no issue."""
+    sub_plans = (
         item
-        for item in contained(plan, work)
-        if work.is_open(item) and (item in work.masters or work.work_of(item))
+        for item in find_contained_work(plan, work)
+        if work.is_open(item) and (item in work.masters or work.find_work_items(item))
     )
     return {
-        whole: [task for task in progress(whole, work).tasks if not task.ticked]
-        for whole in (plan, *inner)
+        containing_plan: [
+            task for task in compute_progress(containing_plan, work).tasks if not task.ticked
+        ]
+        for containing_plan in (plan, *sub_plans)
     }
 
 
 def is_work_done(plan: IssueId, work: Work) -> bool:
-    """Whether ``plan`` is still open, although it has work, all of that is done, and nothing blocks it."""
-    found = progress(plan, work)
-    finished = work.is_open(plan) and 0 < found.total == found.done
-    if not finished or work.is_blocked(plan) or work.open_work(plan) or scope(plan, work):
+    """Return whether ``plan`` is still open although it has work, all of that work is done, and nothing blocks it."""
+    plan_progress = compute_progress(plan, work)
+    is_finished = work.is_open(plan) and 0 < plan_progress.total == plan_progress.done
+    if (
+        not is_finished
+        or work.is_blocked(plan)
+        or work.find_open_work(plan)
+        or find_remaining_items(plan, work)
+    ):
         return False
-    return not work.has_lost_work(plan)
+    return not work.has_unreachable_work(plan)
 
 
-def list_loose_ends(plan: IssueId, work: Work) -> list[PlanEntry]:
-    """List what keeps ``plan`` open besides its work: open criteria, goals without work, and unresolved entries."""
-    listing = work.listing(plan)
-    criteria = (criterion for criterion in progress(plan, work).criteria if not criterion.ticked)
+def list_unfinished_entries(plan: IssueId, work: Work) -> list[PlanEntry]:
+    """List the entries that keep ``plan`` open besides its work: unticked criteria, goals, and unresolved entries."""
+    listing = work.get_listing(plan)
+    criteria = (
+        criterion for criterion in compute_progress(plan, work).criteria if not criterion.ticked
+    )
     unresolved = (entry for entry in listing.entries if entry.unresolved)
     return [*criteria, *listing.goals, *unresolved]
 
 
 def can_be_closed(plan: IssueId, work: Work) -> bool:
-    return is_work_done(plan, work) and not list_loose_ends(plan, work)
+    """Return whether all work of the open ``plan`` is done, and no criterion, goal or unresolved entry is left."""
+    return is_work_done(plan, work) and not list_unfinished_entries(plan, work)
 
 
-def end_of(items: tuple[IssueId, ...], work: Work) -> Status | None:
-    """How the piece of work ended that consists of ``items``; ``None`` while it is open."""
-    ends = {*map(work.end, items)}
-    if None in ends:
+def combine_final_statuses(items: tuple[IssueId, ...], work: Work) -> Status | None:
+    """Return how a piece of work that consists of ``items`` ended, or None while any of them is open.
+
+    The piece is done if at least one item is done, and otherwise it is dropped.
+    """
+    final_statuses = {*map(work.get_final_status, items)}
+    if None in final_statuses:
         return None
-    return Status.DONE if Status.DONE in ends else Status.DROPPED
+    return Status.DONE if Status.DONE in final_statuses else Status.DROPPED
 
 
-def is_pull(item: IssueId, work: Work) -> bool:
-    known = work.state.items.get(item)
-    return known is not None and known.kind is ItemKind.PULL_REQUEST
+def is_pull_request(item: IssueId, work: Work) -> bool:
+    snapshot = work.state.items.get(item)
+    return snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST

@@ -7,39 +7,42 @@ from bot.vocabulary import IssueId, ItemKind, Relation
 
 
 def may_be_parent(parent: IssueId, part: IssueId, state: State) -> bool:
-    """A pull request is never the parent of an issue, unless the operator made it a master issue."""
+    """Return whether ``parent`` is allowed to be the parent of ``part``.
+
+    A pull request is never the parent of an issue, unless the operator made it a master issue.
+    """
     return not _are_pull_and_issue(parent, part, state) or parent in masters(state)
 
 
 def has_pull_as_parent(link: Link, state: State) -> bool:
-    """Whether ``link`` breaks the rule of :func:`may_be_parent`."""
+    """Return whether ``link`` would make an issue a part of a pull request, which :func:`may_be_parent` forbids."""
     return link.relation is Relation.PART_OF and not may_be_parent(link.target, link.source, state)
 
 
-def ties_pull_to_issue(link: Link, state: State) -> bool:
-    """Whether the ``implements`` link counts, and leads from a pull request to an issue."""
+def is_valid_implementation_link(link: Link, state: State) -> bool:
+    """Return whether the ``implements`` link is confirmed, still counts, and leads from a pull request to an issue."""
     record = state.links[link]
     if not record.confirmed:
         return False
     if record.is_inferred:
-        return not _is_outranked(link, state)
+        return not _is_overridden_by_stated_link(link, state)
     return _are_pull_and_issue(link.source, link.target, state)
 
 
-def _is_outranked(inferred: Link, state: State) -> bool:
-    """Whether somebody with rights states another relation between the ends of the link ``inferred``."""
-    others = (
+def _is_overridden_by_stated_link(inferred_link: Link, state: State) -> bool:
+    """Return whether somebody with triage rights states another relation between the two ends of ``inferred_link``."""
+    other_links = (
         link
         for relation in Relation
         if relation is not Relation.RELATES
         for link in (
-            Link(inferred.source, relation, inferred.target),
-            Link(inferred.target, relation, inferred.source),
+            Link(inferred_link.source, relation, inferred_link.target),
+            Link(inferred_link.target, relation, inferred_link.source),
         )
-        if link != inferred and link in state.links
+        if link != inferred_link and link in state.links
     )
     return any(
-        state.links[link].confirmed and not has_pull_as_parent(link, state) for link in others
+        state.links[link].confirmed and not has_pull_as_parent(link, state) for link in other_links
     )
 
 
@@ -50,5 +53,5 @@ def _are_pull_and_issue(pull: IssueId, issue: IssueId, state: State) -> bool:
 
 
 def _is_of_kind(item: IssueId, kind: ItemKind, state: State) -> bool:
-    known = state.items.get(item)
-    return known is not None and known.kind is kind
+    snapshot = state.items.get(item)
+    return snapshot is not None and snapshot.kind is kind

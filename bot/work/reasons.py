@@ -1,4 +1,7 @@
-"""The seven statuses, and the reasons that lead to each. An item has the first status that one of its reasons gives."""
+"""Defines the seven statuses of an item, and the reasons that lead to each.
+
+An item with several reasons has the first status, in the order of ``Status``, that one of them gives.
+"""
 
 from enum import StrEnum
 
@@ -9,6 +12,8 @@ from bot.vocabulary import IssueId
 
 
 class Status(StrEnum):
+    """The status of an issue or pull request. An earlier member takes precedence over a later one."""
+
     DONE = "done"
     DROPPED = "dropped"
     ON_HOLD = "on hold"
@@ -18,22 +23,25 @@ class Status(StrEnum):
     READY = "ready"
 
 
-TAKEN = (Status.IN_PROGRESS, Status.IN_REVIEW)
+TAKEN_STATUSES = (Status.IN_PROGRESS, Status.IN_REVIEW)
+"""The statuses that are counted together as "taken"."""
 
 
-class Why(StrEnum):
+class ReasonKind(StrEnum):
+    """The kinds of reasons for which an item has its status."""
+
     COMPLETED = "completed"
     MERGED = "merged"
     NOT_PLANNED = "not-planned"
     UNMERGED = "unmerged"
     REPLACED = "replaced"
-    """Closed as a duplicate."""
+    """The item was closed as a duplicate."""
     QUESTION = "question"
     DROP_PROPOSED = "drop-proposed"
     GIVEN_BACK = "given-back"
     STOPPED = "stopped"
     PULL_CLOSED = "pull-closed"
-    """The pull request of its joint run was closed. Another of its issues has the question about that."""
+    """The pull request of the issue's joint run was closed. Another issue of that run has the question about it."""
     LABEL = "label"
     DUPLICATE = "duplicate"
     PARENT_DROPPED = "parent-dropped"
@@ -41,17 +49,17 @@ class Why(StrEnum):
     WAITS = "waits"
     WAITS_FOR_DROPPED = "waits-for-dropped"
     ORDER = "order"
-    """The order of a plan puts open work before it."""
+    """The order of a plan puts open work before the item."""
     UNRESOLVED = "unresolved"
     """A text names a blocker that is missing, or hidden from the viewer."""
     OPEN_PULL = "open-pull"
     SIDE_BRANCH = "side-branch"
-    """Merged into a branch that has not reached the default one."""
+    """The pull request was merged into a branch that has not reached the default branch yet."""
     HAS_PULL = "has-pull"
     IMPLEMENTED = "implemented"
     """An open pull request implements the issue, and would not close it."""
     IMPLEMENTATION_MERGED = "implementation-merged"
-    """Such a pull request was merged. A person decides whether work is left."""
+    """A pull request that implements the issue without closing it was merged. A person decides whether work is left."""
     TAKEN = "taken"
     OPEN_PARTS = "open-parts"
     MASTER = "master"
@@ -63,63 +71,68 @@ class Why(StrEnum):
     UPSTREAM = "upstream"
 
 
-STATUS_OF = {
-    Why.COMPLETED: Status.DONE,
-    Why.MERGED: Status.DONE,
-    Why.NOT_PLANNED: Status.DROPPED,
-    Why.UNMERGED: Status.DROPPED,
-    Why.REPLACED: Status.DROPPED,
-    Why.QUESTION: Status.ON_HOLD,
-    Why.DROP_PROPOSED: Status.ON_HOLD,
-    Why.GIVEN_BACK: Status.ON_HOLD,
-    Why.STOPPED: Status.ON_HOLD,
-    Why.PULL_CLOSED: Status.ON_HOLD,
-    Why.LABEL: Status.ON_HOLD,
-    Why.DUPLICATE: Status.ON_HOLD,
-    Why.PARENT_DROPPED: Status.ON_HOLD,
-    Why.ARCHIVED: Status.ON_HOLD,
-    Why.WAITS: Status.BLOCKED,
-    Why.WAITS_FOR_DROPPED: Status.BLOCKED,
-    Why.ORDER: Status.BLOCKED,
-    Why.UNRESOLVED: Status.BLOCKED,
-    Why.OPEN_PULL: Status.IN_REVIEW,
-    Why.SIDE_BRANCH: Status.IN_REVIEW,
-    Why.HAS_PULL: Status.IN_REVIEW,
-    Why.IMPLEMENTED: Status.IN_REVIEW,
-    Why.IMPLEMENTATION_MERGED: Status.IN_REVIEW,
-    Why.TAKEN: Status.IN_PROGRESS,
-    Why.OPEN_PARTS: Status.IN_PROGRESS,
-    Why.MASTER: Status.IN_PROGRESS,
-    Why.PARTS_DONE: Status.IN_PROGRESS,
-    Why.DISCUSSION: Status.IN_PROGRESS,
-    Why.STANDING_LIST: Status.IN_PROGRESS,
-    Why.BARE_LIST: Status.IN_PROGRESS,
-    Why.DIGEST: Status.IN_PROGRESS,
-    Why.UPSTREAM: Status.IN_PROGRESS,
+STATUS_BY_REASON = {
+    ReasonKind.COMPLETED: Status.DONE,
+    ReasonKind.MERGED: Status.DONE,
+    ReasonKind.NOT_PLANNED: Status.DROPPED,
+    ReasonKind.UNMERGED: Status.DROPPED,
+    ReasonKind.REPLACED: Status.DROPPED,
+    ReasonKind.QUESTION: Status.ON_HOLD,
+    ReasonKind.DROP_PROPOSED: Status.ON_HOLD,
+    ReasonKind.GIVEN_BACK: Status.ON_HOLD,
+    ReasonKind.STOPPED: Status.ON_HOLD,
+    ReasonKind.PULL_CLOSED: Status.ON_HOLD,
+    ReasonKind.LABEL: Status.ON_HOLD,
+    ReasonKind.DUPLICATE: Status.ON_HOLD,
+    ReasonKind.PARENT_DROPPED: Status.ON_HOLD,
+    ReasonKind.ARCHIVED: Status.ON_HOLD,
+    ReasonKind.WAITS: Status.BLOCKED,
+    ReasonKind.WAITS_FOR_DROPPED: Status.BLOCKED,
+    ReasonKind.ORDER: Status.BLOCKED,
+    ReasonKind.UNRESOLVED: Status.BLOCKED,
+    ReasonKind.OPEN_PULL: Status.IN_REVIEW,
+    ReasonKind.SIDE_BRANCH: Status.IN_REVIEW,
+    ReasonKind.HAS_PULL: Status.IN_REVIEW,
+    ReasonKind.IMPLEMENTED: Status.IN_REVIEW,
+    ReasonKind.IMPLEMENTATION_MERGED: Status.IN_REVIEW,
+    ReasonKind.TAKEN: Status.IN_PROGRESS,
+    ReasonKind.OPEN_PARTS: Status.IN_PROGRESS,
+    ReasonKind.MASTER: Status.IN_PROGRESS,
+    ReasonKind.PARTS_DONE: Status.IN_PROGRESS,
+    ReasonKind.DISCUSSION: Status.IN_PROGRESS,
+    ReasonKind.STANDING_LIST: Status.IN_PROGRESS,
+    ReasonKind.BARE_LIST: Status.IN_PROGRESS,
+    ReasonKind.DIGEST: Status.IN_PROGRESS,
+    ReasonKind.UPSTREAM: Status.IN_PROGRESS,
 }
+"""The status that each kind of reason leads to, in order of precedence."""
 
 
 @dataclass(frozen=True, slots=True)
-class Reason:
-    """``items``: the blockers, parts, pull request, parent or original in question. ``through``: the parent that has
-    the dependency, if it is inherited. ``taken``: who works on the item. ``label``: as the configuration spells it.
-    ``plan``: the issue whose entry states the dependency. ``asker``: whose question is open.
-    """
+class StatusReason:
+    """One reason for an item's status, with the details that are needed to explain it."""
 
-    why: Why
+    why: ReasonKind
     items: tuple[IssueId, ...] = ()
+    """The blockers, parts, pull request, parent or original that the reason is about."""
     through: IssueId | None = None
+    """The ancestor that has the dependency, if the item only inherits it."""
     taken: Taken | None = None
+    """Who works on the item, if the reason is that it is taken."""
     label: str = ""
+    """The label that puts the item on hold, spelled as in the configuration."""
     plan: IssueId | None = None
+    """The plan whose entry states the dependency."""
     asker: str = ""
+    """The name of whoever asked the open question."""
     quotes: tuple[Span, ...] = ()
-    """The words of people that the reason is about."""
+    """The passages in people's texts that the reason is about."""
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
-    """``reasons``: all that apply, those for ``status`` first. A ready item has none."""
+class ExplainedStatus:
+    """The status of an item together with the reasons for it."""
 
     status: Status
-    reasons: tuple[Reason, ...] = ()
+    reasons: tuple[StatusReason, ...] = ()
+    """All reasons that apply, beginning with those that lead to ``status``. A ready item has none."""

@@ -1,4 +1,4 @@
-"""The order that a plan gives its own parts, as it counts for a viewer."""
+"""Reads the order in which a plan wants its own parts to be done, as far as it counts for a viewer."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
@@ -10,96 +10,107 @@ from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state.feature_tables.plans import ENTRIES
 from bot.vocabulary import IssueId, Permission, RepoId
-from bot.work.listing import Links, Listing
-from bot.work.near import Ends
+from bot.work.listing import Links, PlanListing
+from bot.work.near import LinkedItems
 
-Node = IssueId | int
-"""An item, or the position of an entry that has none."""
+OrderNode = IssueId | int
+"""A node in a plan's order: an item, or the position of an entry that has no item."""
 
 
 @dataclass(frozen=True, slots=True)
 class Precedence:
-    """The plan's ``words`` put an item before another. ``link`` makes the earlier item a part of that plan."""
+    """The evidence that a plan puts one item before another."""
 
     link: Link
+    """The link that makes the earlier item a part of the plan."""
     words: Span
+    """The words of the plan that state the order."""
 
 
 @dataclass(frozen=True, slots=True)
 class PlanSequence:
+    """The order of a plan's parts: which parts come right before and right after each of them."""
+
     predecessors: dict[IssueId, dict[IssueId, Precedence]] = field(default_factory=dict)
     successors: dict[IssueId, list[IssueId]] = field(default_factory=dict)
     unseen: dict[IssueId, dict[RepoId | None, Span]] = field(default_factory=dict)
-    """For a part, the other repositories of the entries right before it; ``None`` for an item that was not found."""
+    """For each part, the repositories other than the plan's that hold items of the entries right before it.
 
-    def find_later(self, parts: Iterable[IssueId]) -> set[IssueId]:
-        """Find all that the order puts after ``parts``."""
-        found = set[IssueId]()
-        ahead = [*parts]
-        while ahead:
-            later = {*self.successors.get(ahead.pop(), ())} - found
-            found |= later
-            ahead += later
-        return found
+    None stands for an item that was not found. Each repository maps to the words that state the order.
+    """
+
+    def find_later_parts(self, parts: Iterable[IssueId]) -> set[IssueId]:
+        """Return all parts that the order puts after any of ``parts``, directly or indirectly."""
+        later_parts = set[IssueId]()
+        to_visit = [*parts]
+        while to_visit:
+            new_parts = {*self.successors.get(to_visit.pop(), ())} - later_parts
+            later_parts |= new_parts
+            to_visit += new_parts
+        return later_parts
 
 
 _NO_ORDER = PlanSequence()
 
 
-class Parts(Links, Protocol):
-    """What this file needs of ``Graph``."""
+class SequenceGraph(Links, Protocol):
+    """The part of ``Graph`` that this module needs."""
 
-    def listing(self, plan: IssueId) -> Listing: ...
+    def get_listing(self, plan: IssueId) -> PlanListing: ...
 
-    def parts(self, item: IssueId) -> Ends: ...
+    def find_parts(self, item: IssueId) -> LinkedItems: ...
 
 
-def read_sequence(plan: IssueId, graph: Parts) -> PlanSequence:
-    known = ENTRIES.of(graph.state).get(plan)
-    if known is None or not known.order:
+def read_sequence(plan: IssueId, graph: SequenceGraph) -> PlanSequence:
+    """Build the order of the parts of ``plan`` from the orderings that its description states."""
+    stored_entries = ENTRIES.of(graph.state).get(plan)
+    if stored_entries is None or not stored_entries.order:
         return _NO_ORDER
-    listing = graph.listing(plan)
-    parts = _find_ordered_parts(plan, graph)
+    listing = graph.get_listing(plan)
+    parts = _find_orderable_parts(plan, graph)
     sequence = PlanSequence()
-    steps = defaultdict[Node, dict[Node, Span]](dict)
-    for ordering in reversed(known.order):  # The first words that say it are the reason.
-        words = Span(known.text, ordering.start, ordering.end)
-        later = dict.fromkeys(_list_nodes(ordering.later, listing))
-        earlier = {
-            node: words for node in _list_nodes(ordering.earlier, listing) if node not in later
+    earlier_by_node = defaultdict[OrderNode, dict[OrderNode, Span]](dict)
+    for ordering in reversed(stored_entries.order):  # The first words that say it are the reason.
+        words = Span(stored_entries.text, ordering.start, ordering.end)
+        later_nodes = dict.fromkeys(_list_nodes(ordering.later, listing))
+        earlier_nodes = {
+            node: words
+            for node in _list_nodes(ordering.earlier, listing)
+            if node not in later_nodes
         }
         entries = (
-            known.entries[position]
+            stored_entries.entries[position]
             for position in ordering.earlier.entries
             if position in listing.items_at
         )
-        unseen = {
+        other_repos = {
             repo: words
             for entry in entries
             for repo in _list_repositories(entry, listing)
             if repo != plan.repo
         }
-        for node in later:
+        for node in later_nodes:
             if isinstance(node, int) or graph.sees(node.repo):
-                steps[node].update(earlier)
-            if unseen and isinstance(node, IssueId) and node in parts:
-                sequence.unseen.setdefault(node, {}).update(unseen)
+                earlier_by_node[node].update(earlier_nodes)
+            if other_repos and isinstance(node, IssueId) and node in parts:
+                sequence.unseen.setdefault(node, {}).update(other_repos)
     for part in sorted(parts):
-        for earlier_part, words in _find_earlier_parts(part, steps, parts):
+        for earlier_part, words in _find_earlier_parts(part, earlier_by_node, parts):
             precedence = Precedence(parts[earlier_part], words)
             sequence.predecessors.setdefault(part, {})[earlier_part] = precedence
             sequence.successors.setdefault(earlier_part, []).append(part)
     return sequence
 
 
-def _list_nodes(step: PlanStep, listing: Listing) -> Iterator[Node]:
+def _list_nodes(step: PlanStep, listing: PlanListing) -> Iterator[OrderNode]:
+    """Yield the items of ``step`` and of its entries. An entry without items is represented by its position."""
     yield from step.items
     for position in step.entries:
         yield from listing.items_at.get(position) or (position,)
 
 
-def _list_repositories(entry: PlanEntry, listing: Listing) -> Iterator[RepoId | None]:
-    """List where the items of an unticked entry are, with ``None`` for one that was not found."""
+def _list_repositories(entry: PlanEntry, listing: PlanListing) -> Iterator[RepoId | None]:
+    """Yield the repository of each item of an unticked ``entry``, or None for an item that was not found."""
     if entry.ticked:
         return
     if entry.unresolved:
@@ -107,26 +118,35 @@ def _list_repositories(entry: PlanEntry, listing: Listing) -> Iterator[RepoId | 
     yield from (item.repo if item in listing.mentioned else None for item in entry.items)
 
 
-def _find_ordered_parts(plan: IssueId, graph: Parts) -> Ends:
-    """Find the parts that the description may order: all if its writer has triage rights, else the confirmed ones."""
+def _find_orderable_parts(plan: IssueId, graph: SequenceGraph) -> LinkedItems:
+    """Return the parts of ``plan`` whose order its description may set.
+
+    These are all parts if the description's writer has triage rights, and otherwise only those whose mention
+    in it is confirmed.
+    """
     statement = graph.state.statements.get(Origin(plan))
-    parts = graph.parts(plan)
+    parts = graph.find_parts(plan)
     if statement is not None and statement.provenance.right.covers(Permission.TRIAGE):
         return parts
-    return {part: link for part, link in parts.items() if part in graph.near(plan).named}
+    return {part: link for part, link in parts.items() if part in graph.get_neighbours(plan).named}
 
 
 def _find_earlier_parts(
-    part: IssueId, steps: Mapping[Node, Mapping[Node, Span]], parts: Ends
+    part: IssueId, earlier_by_node: Mapping[OrderNode, Mapping[OrderNode, Span]], parts: LinkedItems
 ) -> Iterator[tuple[IssueId, Span]]:
-    """Find the parts right before ``part``. The order passes through all that is no part."""
-    ahead = [*steps.get(part, {}).items()]
-    seen: set[Node] = {part}
-    for node, words in ahead:
+    """Yield the parts that come right before ``part``, each with the words that say so.
+
+    A node that is not a part is skipped, and the nodes before it take its place.
+    """
+    to_visit = [*earlier_by_node.get(part, {}).items()]
+    seen: set[OrderNode] = {part}
+    for node, words in to_visit:
         if node in seen:
             continue
         seen.add(node)
         if isinstance(node, IssueId) and node in parts:
             yield node, words
         else:
-            ahead += ((earlier, words) for earlier in steps.get(node, ()) if earlier not in seen)
+            to_visit += (
+                (earlier, words) for earlier in earlier_by_node.get(node, ()) if earlier not in seen
+            )

@@ -1,4 +1,4 @@
-"""The status of an item, and the reasons for it."""
+"""Computes the status of an item, and the reasons for it."""
 
 from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import cache, cached_property
@@ -26,35 +26,44 @@ from bot.state.visibility import may_know, may_know_in_reach
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work import no_work
-from bot.work.closing import closings, list_issues_to_close
+from bot.work.closing import determine_issue_closers, list_issues_to_close
 from bot.work.dependencies import Dependency, DependencyGraph
-from bot.work.endings import ending, is_dropped
-from bot.work.graph import reached
-from bot.work.near import NONE
-from bot.work.reasons import STATUS_OF, Reason, Standing, Status, Why
+from bot.work.endings import get_end_reason, is_dropped
+from bot.work.graph import find_reachable
+from bot.work.near import NO_LINKED_ITEMS
+from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, Status, StatusReason
 from bot.work.references import BlockerReference, explain_references
 
-OUTSIDER_DAYS = 14
+OUTSIDER_PULL_IDLE_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
 
 
-_READY = Standing(Status.READY)
-_ORDER = {why: nth for nth, why in enumerate(STATUS_OF)}
+_READY = ExplainedStatus(Status.READY)
+_REASON_PRECEDENCE = {
+    reason_kind: position for position, reason_kind in enumerate(STATUS_BY_REASON)
+}
 
 
 def is_workable(item: IssueId, state: State) -> bool:
-    """Whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
-    known = state.items.get(item)
-    home = state.repositories.get(item.repo)
-    if known is None or home is None or home.installation is None or home.snapshot.archived:
+    """Return whether ``item`` is an open issue in an unarchived repository where ecos is installed."""
+    snapshot = state.items.get(item)
+    repository = state.repositories.get(item.repo)
+    if (
+        snapshot is None
+        or repository is None
+        or repository.installation is None
+        or repository.snapshot.archived
+    ):
         return False
-    return known.kind is ItemKind.ISSUE and known.state is ItemState.OPEN
+    return snapshot.kind is ItemKind.ISSUE and snapshot.state is ItemState.OPEN
 
 
 class Work(DependencyGraph):
-    """The model of work for one viewer, state and day. ``now`` defaults to the time of the newest entry.
+    """The model of work: it answers which items are done, blocked or ready, for one viewer, one state and one day.
 
-    What waits for a repository that is out of reach goes on waiting, if the viewer ``would_see`` that otherwise.
+    ``now`` defaults to the time of the newest log entry. An item that waits for something in a repository
+    that is out of reach goes on waiting, if ``would_see`` says that the viewer would otherwise see that
+    repository.
     """
 
     def __init__(
@@ -68,281 +77,422 @@ class Work(DependencyGraph):
         self._now = now
         self._would_see = would_see
         self.today = (now or state.recorded_at) // DAY
-        self._standings: dict[IssueId, Standing] = {}
-        self._joined: dict[tuple[IssueId, IssueId], bool] = {}
-        self._holds: dict[RepoId, Mapping[str, str]] = {}
+        self._explained_statuses: dict[IssueId, ExplainedStatus] = {}
+        self._has_joined_cache: dict[tuple[IssueId, IssueId], bool] = {}
+        self._hold_labels_by_repo: dict[RepoId, Mapping[str, str]] = {}
 
     @cached_property
-    def all_open(self) -> list[ItemSnapshot]:
-        """Also those that the viewer does not see. It reads all items."""
-        is_open = ItemState.OPEN
-        return [one for one in self.state.items.values() if one.state is is_open]
+    def all_open_items(self) -> list[ItemSnapshot]:
+        """All open items, including those that the viewer cannot see. Computing it reads all items."""
+        open_state = ItemState.OPEN
+        return [item for item in self.state.items.values() if item.state is open_state]
 
     @cached_property
-    def _lost(self) -> frozenset[RepoId]:
-        """The repositories that the viewer does not see only because they are out of reach."""
-        lost = find_out_of_reach(self.state.with_out_of_reach())
-        return frozenset(repo for repo in lost if self._would_see(repo) and not self.sees(repo))
+    def _unreachable_repos(self) -> frozenset[RepoId]:
+        """The repositories that the viewer does not see only because they are out of the token's reach."""
+        unreachable = find_out_of_reach(self.state.with_out_of_reach())
+        return frozenset(
+            repo for repo in unreachable if self._would_see(repo) and not self.sees(repo)
+        )
 
     @cached_property
-    def _in_reach(self) -> "Work":
-        """The model as it would be with the lost repositories, by what was last known of them."""
+    def _model_with_unreachable_repos(self) -> "Work":
+        """The model as it would be if the unreachable repositories were visible, based on what was last known
+        of them.
+        """
         sees = self.sees
-        lost = self._lost
-        wider = self.state.with_out_of_reach()
-        return Work(wider, lambda repo: repo in lost or sees(repo), self._now, self._would_see)
+        unreachable = self._unreachable_repos
+        wider_state = self.state.with_out_of_reach()
+        return Work(
+            wider_state, lambda repo: repo in unreachable or sees(repo), self._now, self._would_see
+        )
 
     @property
-    def consulted(self) -> Collection[IssueId]:
-        own = super().consulted
-        return {*own, *self._in_reach.consulted} if self._lost else own
+    def consulted_items(self) -> Collection[IssueId]:
+        own_items = super().consulted_items
+        return (
+            {*own_items, *self._model_with_unreachable_repos.consulted_items}
+            if self._unreachable_repos
+            else own_items
+        )
 
-    def unresolved(self, item: IssueId) -> list[BlockerReference]:
-        """A reference into a lost repository is not among them: it blocks only if it did before."""
-        references = super().unresolved(item)
-        if not self._lost:
+    def list_unresolved_references(self, item: IssueId) -> list[BlockerReference]:
+        """List the references to blockers of ``item`` that this viewer cannot resolve to an item.
+
+        A reference into an unreachable repository is not among them: it blocks only if it already did before.
+        """
+        references = super().list_unresolved_references(item)
+        if not self._unreachable_repos:
             return references
-        anyway = {reference.words for reference in self._in_reach.unresolved(item)}
-        return [reference for reference in references if reference.words in anyway]
+        unresolved_anyway = {
+            reference.words
+            for reference in self._model_with_unreachable_repos.list_unresolved_references(item)
+        }
+        return [reference for reference in references if reference.words in unresolved_anyway]
 
-    def blockers(self, item: IssueId) -> tuple[Dependency, ...]:
-        """An issue that runs in a joint run, or has joined it, does not wait for other work that has joined."""
-        blockers = super().blockers(item)
+    def find_blockers(self, item: IssueId) -> tuple[Dependency, ...]:
+        """Return the unmet dependencies of ``item`` if it is open, taking joint runs into account.
+
+        An issue that is running in a joint run, or has joined one, does not wait for other work that has
+        joined that run.
+        """
+        blockers = super().find_blockers(item)
         member = MEMBERS.of(self.state).get(item) if blockers else None
         if member is None or (member.pull and not self._find_joined_pull(item)):
             return blockers
         return tuple(
-            blocker for blocker in blockers if not self.has_joined(blocker.item, member.plan)
+            blocker for blocker in blockers if not self.has_joined_run(blocker.item, member.plan)
         )
 
-    def has_joined(self, item: IssueId, plan: IssueId) -> bool:
-        """Whether the open work of ``item``, and all that it needs, is on the branches of the run of ``plan``."""
-        if (item, plan) not in self._joined:
-            self._joined[item, plan] = all(
-                self._is_on_branch(needed, plan) or self._is_only_its_parts(needed)
-                for needed in chain((item,), reached(item, self._list_needed))
+    def has_joined_run(self, item: IssueId, plan: IssueId) -> bool:
+        """Return whether the open work of ``item``, and all that it needs, is on the branches of the joint
+        run of ``plan``.
+        """
+        if (item, plan) not in self._has_joined_cache:
+            self._has_joined_cache[item, plan] = all(
+                self._is_on_joint_branch(needed, plan) or self._is_pure_sub_plan(needed)
+                for needed in chain((item,), find_reachable(item, self._list_needed_items))
             )
-        return self._joined[item, plan]
+        return self._has_joined_cache[item, plan]
 
-    def list_pieces(self, item: IssueId) -> list[IssueId]:
-        """List ``item``, or for a sub-plan the open work at any depth that has no parts itself."""
-        items = {item, *reached(item, self._list_open_issues)}
-        return sorted(piece for piece in items if not self._is_only_its_parts(piece))
+    def list_leaf_items(self, item: IssueId) -> list[IssueId]:
+        """List ``item`` itself or, if it is a sub-plan, its open work at any depth that is not just a
+        container of parts.
+        """
+        items = {item, *find_reachable(item, self._list_open_issues)}
+        return sorted(piece for piece in items if not self._is_pure_sub_plan(piece))
 
     def _list_open_issues(self, item: IssueId) -> list[IssueId]:
-        """List the open work of ``item``, without the pull requests that issues have joined."""
-        return [part for part in self.open_work(item) if not list_members(part, self.state)]
+        """List the open work of ``item``, without the pull requests of joint runs."""
+        return [part for part in self.find_open_work(item) if not list_members(part, self.state)]
 
-    def _list_needed(self, item: IssueId) -> list[IssueId]:
-        return [*(needed.item for needed in self.unmet(item)), *self._list_open_issues(item)]
+    def _list_needed_items(self, item: IssueId) -> list[IssueId]:
+        """List the items that must be finished before ``item``: its unmet dependencies and its open issues."""
+        return [
+            *(dependency.item for dependency in self.find_unmet_dependencies(item)),
+            *self._list_open_issues(item),
+        ]
 
     def _find_joined_pull(self, issue: IssueId) -> IssueId | None:
+        """Return the pull request that ``issue`` has joined, if any, and count both among the consulted items."""
         member = MEMBERS.of(self.state).get(issue)
         for item in filter(None, (issue, member and member.pull)):
-            self.end(item)  # That makes it one of the consulted items.
+            self.get_final_status(item)  # That makes it one of the consulted items.
         return find_joined_pull(issue, self.state)
 
-    def _is_on_branch(self, issue: IssueId, plan: IssueId) -> bool:
-        if not self._find_joined_pull(issue) or not self.is_open(issue) or self.unresolved(issue):
+    def _is_on_joint_branch(self, issue: IssueId, plan: IssueId) -> bool:
+        """Return whether the open ``issue`` has its commit in the joint run of ``plan``, and has no
+        unresolved blocker.
+        """
+        if (
+            not self._find_joined_pull(issue)
+            or not self.is_open(issue)
+            or self.list_unresolved_references(issue)
+        ):
             return False
         return MEMBERS.of(self.state)[issue].plan == plan
 
-    def _is_only_its_parts(self, item: IssueId) -> bool:
-        """Whether ``item`` is an open sub-plan that has no work besides other items."""
-        if not self.is_open(item) or not self.work_of(item) or item in MEMBERS.of(self.state):
+    def _is_pure_sub_plan(self, item: IssueId) -> bool:
+        """Return whether ``item`` is an open sub-plan whose work consists only of other items."""
+        if (
+            not self.is_open(item)
+            or not self.find_work_items(item)
+            or item in MEMBERS.of(self.state)
+        ):
             return False
-        has_tasks = any(entry.ticked is False and not entry.items for entry in self.entries(item))
-        if has_tasks or self.unresolved(item) or self.has_lost_work(item):
+        has_tasks = any(
+            entry.ticked is False and not entry.items for entry in self.list_entries(item)
+        )
+        if has_tasks or self.list_unresolved_references(item) or self.has_unreachable_work(item):
             return False
-        if item in self.masters or self.open_work(item):
+        if item in self.masters or self.find_open_work(item):
             return True
         return no_work.is_finished_epic(item, self, self._counts_as_done)
 
     def is_blocked(self, item: IssueId) -> bool:
-        return super().is_blocked(item) or bool(self.lost_blockers(item))
+        """Return whether ``item`` has a blocker, including one that is unresolved or in an unreachable repository."""
+        return super().is_blocked(item) or bool(self.list_unreachable_blockers(item))
 
-    def lost_blockers(self, item: IssueId) -> list[Dependency]:
-        """The blockers of ``item`` that do not show while a repository is out of reach. Never name them."""
-        if not self._lost:
+    def list_unreachable_blockers(self, item: IssueId) -> list[Dependency]:
+        """List the blockers of ``item`` that are hidden while a repository is out of reach. Never name them
+        to the viewer.
+        """
+        if not self._unreachable_repos:
             return []
-        shown = {blocker.item for blocker in self.blockers(item)}
-        return [blocker for blocker in self._in_reach.blockers(item) if blocker.item not in shown]
+        visible_blockers = {blocker.item for blocker in self.find_blockers(item)}
+        return [
+            blocker
+            for blocker in self._model_with_unreachable_repos.find_blockers(item)
+            if blocker.item not in visible_blockers
+        ]
 
-    def has_lost_work(self, item: IssueId) -> bool:
-        """Whether ``item`` has open work that does not show while a repository is out of reach."""
-        return bool(self._lost) and self._in_reach.open_work(item) != self.open_work(item)
+    def has_unreachable_work(self, item: IssueId) -> bool:
+        """Return whether ``item`` has open work that is hidden while a repository is out of reach."""
+        return bool(self._unreachable_repos) and self._model_with_unreachable_repos.find_open_work(
+            item
+        ) != self.find_open_work(item)
 
-    def has_lost_to_merge(self, pull: IssueId) -> bool:
-        """Whether ``pull`` has an unmet dependency that does not show while a repository is out of reach."""
-        if not self._lost:
+    def has_unreachable_merge_blocker(self, pull: IssueId) -> bool:
+        """Return whether ``pull`` has an unmet dependency that is hidden while a repository is out of reach."""
+        if not self._unreachable_repos:
             return False
-        shown = {needed.item for needed, _ in self.to_merge(pull)}
-        hidden = (needed for needed, _ in self._in_reach.to_merge(pull) if needed.item not in shown)
-        return any(not self._in_reach.is_met(pull, needed) for needed in hidden)
-
-    def _waits_for_lost(self, item: IssueId, shown: list[Reason]) -> bool:
-        """Whether a lost blocker holds ``item``, or it only seems ready or finished without a lost part or the like."""
-        if not self._lost:
-            return False
-        seems_free = all(reason.why is Why.PARTS_DONE for reason in shown)
-        held = (
-            reason.why is not Why.PARTS_DONE for reason in self._in_reach.standing(item).reasons
+        visible_dependencies = {
+            dependency.item for dependency, _ in self.find_merge_dependencies(pull)
+        }
+        hidden_dependencies = (
+            dependency
+            for dependency, _ in self._model_with_unreachable_repos.find_merge_dependencies(pull)
+            if dependency.item not in visible_dependencies
         )
-        return bool(self.lost_blockers(item)) or (seems_free and any(held))
+        return any(
+            not self._model_with_unreachable_repos.is_dependency_met(pull, dependency)
+            for dependency in hidden_dependencies
+        )
 
-    def status(self, item: IssueId) -> Status:
-        return self.standing(item).status
+    def _waits_for_unreachable_item(
+        self, item: IssueId, visible_reasons: list[StatusReason]
+    ) -> bool:
+        """Return whether ``item`` waits for something in a repository that is out of reach.
 
-    def standing(self, item: IssueId) -> Standing:
-        if (known := self._standings.get(item)) is None:
-            reasons = tuple(sorted(self._reasons(item), key=lambda one: _ORDER[one.why]))
-            known = Standing(STATUS_OF[reasons[0].why], reasons) if reasons else _READY
-            self._standings[item] = known
-        return known
+        That is so if a blocker there blocks it, or if it only seems ready or finished because a part or the
+        like is hidden there.
+        """
+        if not self._unreachable_repos:
+            return False
+        seems_free = all(reason.why is ReasonKind.PARTS_DONE for reason in visible_reasons)
+        has_other_reason = (
+            reason.why is not ReasonKind.PARTS_DONE
+            for reason in self._model_with_unreachable_repos.explain_status(item).reasons
+        )
+        return bool(self.list_unreachable_blockers(item)) or (seems_free and any(has_other_reason))
 
-    def _reasons(self, item: IssueId) -> Iterator[Reason]:
-        original = self.original(item)
-        if (ended := ending(item, self.state)) is not None:
-            yield Reason(ended) if original == item else Reason(Why.REPLACED, (original,))
+    def get_status(self, item: IssueId) -> Status:
+        """Return the status of ``item``, such as ready, blocked or done."""
+        return self.explain_status(item).status
+
+    def explain_status(self, item: IssueId) -> ExplainedStatus:
+        """Return the status of ``item`` together with all reasons for it. The result is cached."""
+        if (explained := self._explained_statuses.get(item)) is None:
+            reasons = tuple(
+                sorted(
+                    self._find_status_reasons(item),
+                    key=lambda reason: _REASON_PRECEDENCE[reason.why],
+                )
+            )
+            explained = (
+                ExplainedStatus(STATUS_BY_REASON[reasons[0].why], reasons) if reasons else _READY
+            )
+            self._explained_statuses[item] = explained
+        return explained
+
+    def _find_status_reasons(self, item: IssueId) -> Iterator[StatusReason]:
+        """Yield all reasons why ``item`` is not ready, in no particular order."""
+        original = self.resolve_duplicate(item)
+        if (end_reason := get_end_reason(item, self.state)) is not None:
+            yield (
+                StatusReason(end_reason)
+                if original == item
+                else StatusReason(ReasonKind.REPLACED, (original,))
+            )
         elif item not in self.state.items:
-            yield Reason(Why.UPSTREAM)
+            yield StatusReason(ReasonKind.UPSTREAM)
         elif not self.is_open(item):
-            yield Reason(Why.SIDE_BRANCH)
+            yield StatusReason(ReasonKind.SIDE_BRANCH)
         else:
-            shown = [
-                *self._on_hold(item),
-                *(self._blocked(item) if self.is_linked(item) else ()),
-                *explain_references(item, self.unresolved(item)),
-                *self._under_way(item),
+            visible_reasons = [
+                *self._find_hold_reasons(item),
+                *(self._find_blocked_reasons(item) if self.is_linked(item) else ()),
+                *explain_references(item, self.list_unresolved_references(item)),
+                *self._find_in_progress_reasons(item),
             ]
-            yield from shown
-            if self._waits_for_lost(item, shown):
-                yield Reason(Why.UNRESOLVED)
+            yield from visible_reasons
+            if self._waits_for_unreachable_item(item, visible_reasons):
+                yield StatusReason(ReasonKind.UNRESOLVED)
 
-    def _on_hold(self, item: IssueId) -> Iterator[Reason]:
+    def _find_hold_reasons(self, item: IssueId) -> Iterator[StatusReason]:
+        """Yield the reasons why the open ``item`` is on hold."""
         if question := open_question(item, self.state):
-            why = Why.DROP_PROPOSED if question.not_planned else Why.QUESTION
-            yield Reason(why, asker=str(question.by))
+            reason_kind = ReasonKind.DROP_PROPOSED if question.not_planned else ReasonKind.QUESTION
+            yield StatusReason(reason_kind, asker=str(question.by))
         if excess_releases(item, self.state):
-            yield Reason(Why.GIVEN_BACK)
+            yield StatusReason(ReasonKind.GIVEN_BACK)
         if need_of(item, self.state) is Need.STOPPED:
-            yield Reason(Why.STOPPED)
-        if asked := self._find_asked_member(item):
-            yield Reason(Why.PULL_CLOSED, (asked,))
-        yield from (Reason(Why.LABEL, label=one) for one in self._hold_labels(item))
+            yield StatusReason(ReasonKind.STOPPED)
+        if questioned_issue := self._find_member_to_restart_first(item):
+            yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
+        yield from (
+            StatusReason(ReasonKind.LABEL, label=label) for label in self._find_hold_labels(item)
+        )
         if self.is_linked(item):
-            originals = sorted(self.near(item).originals)
-            if standing := tuple(one for one in originals if self._outlives(one, item)):
-                yield Reason(Why.DUPLICATE, standing)
-            if dropped := self.dropped_parents(item):
-                yield Reason(Why.PARENT_DROPPED, dropped)
+            originals = sorted(self.get_neighbours(item).originals)
+            if remaining_originals := tuple(
+                original
+                for original in originals
+                if self._takes_precedence_over_duplicate(original, item)
+            ):
+                yield StatusReason(ReasonKind.DUPLICATE, remaining_originals)
+            if dropped_ancestors := self.find_dropped_ancestors(item):
+                yield StatusReason(ReasonKind.PARENT_DROPPED, dropped_ancestors)
         if self.state.repositories[item.repo].snapshot.archived:
-            yield Reason(Why.ARCHIVED)
+            yield StatusReason(ReasonKind.ARCHIVED)
 
-    def _find_asked_member(self, item: IssueId) -> IssueId | None:
-        """Find the other issue that must begin again first, if the joint pull request of ``item`` was closed."""
+    def _find_member_to_restart_first(self, item: IssueId) -> IssueId | None:
+        """If the joint pull request of ``item`` was closed, return the other issue that must begin again first."""
         member = MEMBERS.of(self.state).get(item)
-        if member is None or member.pull is None or self.end(member.pull) is not Status.DROPPED:
+        if (
+            member is None
+            or member.pull is None
+            or self.get_final_status(member.pull) is not Status.DROPPED
+        ):
             return None
-        first = find_first_member(member.pull, self.state)
-        if first is None or first == item:
+        first_member = find_first_member(member.pull, self.state)
+        if first_member is None or first_member == item:
             return None
-        self.end(first)  # That makes it one of the consulted items.
-        return first
+        self.get_final_status(first_member)  # That makes it one of the consulted items.
+        return first_member
 
-    def _blocked(self, item: IssueId) -> Iterator[Reason]:
-        groups: dict[tuple[Why, IssueId, IssueId | None], list[Dependency]] = {}
-        for blocker in self.blockers(item):
-            why = Why.WAITS_FOR_DROPPED if is_dropped(blocker.item, self.state) else Why.WAITS
-            key = (Why.ORDER if blocker.order else why, blocker.of, blocker.listed_in)
+    def _find_blocked_reasons(self, item: IssueId) -> Iterator[StatusReason]:
+        """Yield the reasons why ``item`` is blocked, one for each group of blockers of the same kind and source."""
+        groups: dict[tuple[ReasonKind, IssueId, IssueId | None], list[Dependency]] = {}
+        for blocker in self.find_blockers(item):
+            reason_kind = (
+                ReasonKind.WAITS_FOR_DROPPED
+                if is_dropped(blocker.item, self.state)
+                else ReasonKind.WAITS
+            )
+            key = (
+                ReasonKind.ORDER if blocker.order else reason_kind,
+                blocker.of,
+                blocker.stating_plan,
+            )
             groups.setdefault(key, []).append(blocker)
-        for (why, holder, plan), blockers in groups.items():
-            yield Reason(
-                why,
+        for (reason_kind, dependent, plan), blockers in groups.items():
+            yield StatusReason(
+                reason_kind,
                 items=tuple(blocker.item for blocker in blockers),
-                through=None if holder == item else holder,
+                through=None if dependent == item else dependent,
                 plan=plan,
                 quotes=tuple(blocker.order for blocker in blockers if blocker.order),
             )
 
-    def _no_work(self, issue: IssueId) -> Iterator[Reason]:
-        """Yield why an issue that is no master issue and has no open part is nothing to start."""
+    def _find_not_startable_reasons(self, issue: IssueId) -> Iterator[StatusReason]:
+        """Yield the reason, if any, why ``issue`` is not work that anybody could start.
+
+        The issue must not be a master issue, and must have no open part.
+        """
         if no_work.is_discussion(issue, self.state):
-            yield Reason(Why.DISCUSSION)
-        elif no_work.is_standing_list(issue, self):
-            yield Reason(Why.STANDING_LIST)
-        elif no_work.is_bare_list(issue, self):
-            yield Reason(Why.BARE_LIST)
+            yield StatusReason(ReasonKind.DISCUSSION)
+        elif no_work.is_bot_maintained_list(issue, self):
+            yield StatusReason(ReasonKind.STANDING_LIST)
+        elif no_work.is_list_of_uncounted_items(issue, self):
+            yield StatusReason(ReasonKind.BARE_LIST)
         elif self.is_linked(issue) and no_work.is_finished_epic(issue, self, self._counts_as_done):
-            yield Reason(Why.PARTS_DONE)
+            yield StatusReason(ReasonKind.PARTS_DONE)
         elif pulls := self._find_merged_implementations(issue):
-            yield Reason(Why.IMPLEMENTATION_MERGED, pulls)
+            yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls)
 
-    def _under_way(self, item: IssueId) -> Iterator[Reason]:
+    def _find_in_progress_reasons(self, item: IssueId) -> Iterator[StatusReason]:
+        """Yield the reasons why the open ``item`` is in progress or in review."""
         state = self.state
-        linked = self.is_linked(item)
+        is_linked = self.is_linked(item)
         if state.items[item].kind is ItemKind.PULL_REQUEST:
-            yield Reason(Why.OPEN_PULL)
-        if (held := taken(item, state)) is not None:
-            reviewed = held.stage in (Stage.IN_REVIEW, Stage.MERGED)
-            pull = (held.pull,) if held.pull and self.sees(held.pull.repo) else ()
-            yield Reason(Why.HAS_PULL if reviewed else Why.TAKEN, pull, taken=held)
-        if linked and not (held and held.pull) and (pulls := tuple(self._other_pulls(item))):
-            yield Reason(Why.HAS_PULL, pulls)
-        if linked and (pulls := self._implementing_pulls(item, held.pull if held else None)):
-            yield Reason(Why.IMPLEMENTED, pulls)
-        if linked and (parts := self.open_work(item)):
-            yield Reason(Why.OPEN_PARTS, parts)
+            yield StatusReason(ReasonKind.OPEN_PULL)
+        if (taken_by := taken(item, state)) is not None:
+            is_in_review = taken_by.stage in (Stage.IN_REVIEW, Stage.MERGED)
+            pull = (taken_by.pull,) if taken_by.pull and self.sees(taken_by.pull.repo) else ()
+            yield StatusReason(
+                ReasonKind.HAS_PULL if is_in_review else ReasonKind.TAKEN, pull, taken=taken_by
+            )
+        if (
+            is_linked
+            and not (taken_by and taken_by.pull)
+            and (pulls := tuple(self._find_unclaimed_closing_pulls(item)))
+        ):
+            yield StatusReason(ReasonKind.HAS_PULL, pulls)
+        if is_linked and (
+            pulls := self._find_implementing_pulls(item, taken_by.pull if taken_by else None)
+        ):
+            yield StatusReason(ReasonKind.IMPLEMENTED, pulls)
+        if is_linked and (parts := self.find_open_work(item)):
+            yield StatusReason(ReasonKind.OPEN_PARTS, parts)
         elif item not in self.masters and state.items[item].kind is ItemKind.ISSUE:
-            yield from self._no_work(item)
+            yield from self._find_not_startable_reasons(item)
         if item in self.masters:
-            yield Reason(Why.MASTER)
+            yield StatusReason(ReasonKind.MASTER)
         if item in DIGESTS.of(state):
-            yield Reason(Why.DIGEST)
+            yield StatusReason(ReasonKind.DIGEST)
         if state.repositories[item.repo].installation is None:
-            yield Reason(Why.UPSTREAM)
+            yield StatusReason(ReasonKind.UPSTREAM)
 
-    def _hold_labels(self, item: IssueId) -> Iterator[str]:
-        """The labels that put ``item`` on hold. The "blocked" label counts only if set by hand without a blocker."""
+    def _find_hold_labels(self, item: IssueId) -> Iterator[str]:
+        """Yield the names of the labels that put ``item`` on hold.
+
+        The "blocked" label counts only if a person set it and the item has no blocker.
+        """
         labels = marked(item, self.state).marks.labels
-        home = self.state.repositories[item.repo]
+        repository = self.state.repositories[item.repo]
         if not labels:
             return
-        if item.repo not in self._holds:
-            names = repo_settings.hold_labels(self.state, home.snapshot)
-            own = repo_settings.label_of(self.state, item.repo)
-            self._holds[item.repo] = {label_digest(one): one for one in (*names, own) if one}
-        for name in filter(None, map(self._holds[item.repo].get, labels)):
-            ours = self.state.own.get((item, BLOCKED_LABEL))
-            if ours is not None and label_digest(ours.text or "") == label_digest(name):
+        if item.repo not in self._hold_labels_by_repo:
+            names = repo_settings.hold_labels(self.state, repository.snapshot)
+            blocked_label = repo_settings.label_of(self.state, item.repo)
+            self._hold_labels_by_repo[item.repo] = {
+                label_digest(label): label for label in (*names, blocked_label) if label
+            }
+        for name in filter(None, map(self._hold_labels_by_repo[item.repo].get, labels)):
+            label_set_by_ecos = self.state.own.get((item, BLOCKED_LABEL))
+            if label_set_by_ecos is not None and label_digest(
+                label_set_by_ecos.text or ""
+            ) == label_digest(name):
                 continue
-            has_blocker = self.is_blocked(item) or self.unmet(item)
+            has_blocker = self.is_blocked(item) or self.find_unmet_dependencies(item)
             if name != repo_settings.label_of(self.state, item.repo) or not has_blocker:
                 yield name
 
-    def _outlives(self, original: IssueId, item: IssueId) -> bool:
-        """Of two issues that are duplicates of each other, one remains work: the open one, else the older."""
-        if self.original(original) == item:
-            return False
-        mutual = item in self.near(original).originals and self.is_open(original)
-        created = attrgetter("created_at", "id")
-        return not mutual or created(self.state.items[original]) < created(self.state.items[item])
+    def _takes_precedence_over_duplicate(self, original: IssueId, item: IssueId) -> bool:
+        """Return whether ``original`` remains the work to do, so that its duplicate ``item`` is put on hold.
 
-    def _other_pulls(self, item: IssueId) -> Iterator[IssueId]:
-        """The open pull requests that close ``item`` and hold no claim: those of outsiders, and private ones."""
-        near = self.near(item)
-        links = (one for one in near.unconfirmed if one.relation is Relation.CLOSES)
-        for pull in sorted({*near.closed_by, *(one.source for one in links if one.target == item)}):
-            known = self.state.items.get(pull)
-            recent = pull in near.closed_by or self.idle_days(pull) < OUTSIDER_DAYS
-            if known is not None and known.is_open_pull and recent:
+        Of two issues that are duplicates of each other, one remains work: the open one, or the older if both
+        are open.
+        """
+        if self.resolve_duplicate(original) == item:
+            return False
+        is_mutual = item in self.get_neighbours(original).originals and self.is_open(original)
+        get_creation_key = attrgetter("created_at", "id")
+        return not is_mutual or get_creation_key(self.state.items[original]) < get_creation_key(
+            self.state.items[item]
+        )
+
+    def _find_unclaimed_closing_pulls(self, item: IssueId) -> Iterator[IssueId]:
+        """Yield the open pull requests that close ``item`` but hold no claim on it: those of outsiders, and
+        private ones.
+        """
+        neighbours = self.get_neighbours(item)
+        unconfirmed_links = (
+            link for link in neighbours.unconfirmed if link.relation is Relation.CLOSES
+        )
+        for pull in sorted(
+            {
+                *neighbours.closed_by,
+                *(link.source for link in unconfirmed_links if link.target == item),
+            }
+        ):
+            snapshot = self.state.items.get(pull)
+            still_counts = (
+                pull in neighbours.closed_by or self.count_idle_days(pull) < OUTSIDER_PULL_IDLE_DAYS
+            )
+            if snapshot is not None and snapshot.is_open_pull and still_counts:
                 yield pull
 
-    def _implementing_pulls(self, item: IssueId, claimed: IssueId | None) -> tuple[IssueId, ...]:
-        """The open pull requests that implement ``item``, except those that another reason names."""
-        near = self.near(item)
-        pulls = near.implemented_by.keys() - near.closed_by.keys()
-        return tuple(sorted(pull for pull in pulls if pull != claimed and self.is_open(pull)))
+    def _find_implementing_pulls(
+        self, item: IssueId, claimed_pull: IssueId | None
+    ) -> tuple[IssueId, ...]:
+        """Return the open pull requests that implement ``item``, except those that another status reason
+        already names.
+        """
+        neighbours = self.get_neighbours(item)
+        pulls = neighbours.implemented_by.keys() - neighbours.closed_by.keys()
+        return tuple(sorted(pull for pull in pulls if pull != claimed_pull and self.is_open(pull)))
 
     def _find_merged_implementations(self, issue: IssueId) -> tuple[IssueId, ...]:
         """Find the pull requests that implement ``issue`` and were merged since it was last opened.
@@ -350,118 +500,185 @@ class Work(DependencyGraph):
         They do not count while somebody has taken the issue, or another pull request is open for it.
         """
         state = self.state
-        pulls = self.near(issue).implemented_by if self.is_linked(issue) else NONE
+        pulls = (
+            self.get_neighbours(issue).implemented_by if self.is_linked(issue) else NO_LINKED_ITEMS
+        )
         if not pulls or taken(issue, state) or any(map(self.is_open, pulls)):
             return ()
         opened_at = state.since.get(issue, 0)
-        known = filter(None, map(state.items.get, pulls))
-        merged = (pull.id for pull in known if pull.state is ItemState.MERGED)
+        snapshots = filter(None, map(state.items.get, pulls))
+        merged = (pull.id for pull in snapshots if pull.state is ItemState.MERGED)
         return tuple(sorted(pull for pull in merged if state.since.get(pull, 0) >= opened_at))
 
-    def idle_days(self, item: IssueId) -> int:
-        known = self.state.items.get(item)
-        return self.today - moved_at(known, self.state) // DAY if known else 0
+    def count_idle_days(self, item: IssueId) -> int:
+        """Return the number of days since the last activity at ``item``, ignoring bots. It is 0 for an unknown item."""
+        snapshot = self.state.items.get(item)
+        return self.today - moved_at(snapshot, self.state) // DAY if snapshot else 0
 
-    def dropped_parents(self, item: IssueId) -> tuple[IssueId, ...]:
-        """The dropped ancestors of ``item``; none if it also belongs to a plan that is still wanted."""
+    def find_dropped_ancestors(self, item: IssueId) -> tuple[IssueId, ...]:
+        """Return the dropped ancestors of ``item``, or nothing if it also belongs to a plan that is still wanted."""
 
-        def given_up(one: IssueId) -> bool:
-            return is_dropped(self.original(one), self.state)
+        def is_given_up(candidate: IssueId) -> bool:
+            return is_dropped(self.resolve_duplicate(candidate), self.state)
 
-        dropped = tuple(filter(given_up, self.ancestors(item)))
+        dropped = tuple(filter(is_given_up, self.find_ancestors(item)))
         if not dropped:
             return ()
-        alive = reached(item, lambda one: (up for up in self.parents(one) if not given_up(up)))
-        return () if any(not self.parents(one) for one in alive) else dropped
+        wanted_ancestors = find_reachable(
+            item,
+            lambda part: (parent for parent in self.find_parents(part) if not is_given_up(parent)),
+        )
+        return (
+            () if any(not self.find_parents(ancestor) for ancestor in wanted_ancestors) else dropped
+        )
 
-    def to_merge(self, pull: IssueId) -> Iterator[tuple[Dependency, IssueId | None]]:
-        """The dependencies of ``pull`` for merging, done or not, each with the issue it is inherited from, if any.
+    def find_merge_dependencies(self, pull: IssueId) -> Iterator[tuple[Dependency, IssueId | None]]:
+        """Yield the dependencies that must be met before ``pull`` is merged, whether or not they are done.
 
-        Unlike its status, this includes the dependencies of the issues that it closes, and its author's unconfirmed
-        ones. It excludes issues that the merge will close, unless somebody else stated that dependency.
+        Each comes with the issue from which it is inherited, if any. Unlike the status of the pull request,
+        this includes the dependencies of the issues that it closes, and its author's unconfirmed ones. It
+        excludes issues that the merge will close, unless somebody else stated that dependency.
         """
-        near = self.near(pull)
-        own = [link for link in near.unconfirmed if link.source == pull]
-        closed = {issue for issue, by in closings(pull, self).items() if by.closes}
+        neighbours = self.get_neighbours(pull)
+        unconfirmed_links = [link for link in neighbours.unconfirmed if link.source == pull]
+        issues_to_close = {
+            issue
+            for issue, closer in determine_issue_closers(pull, self).items()
+            if closer.closes_issue
+        }
         for issue in list_issues_to_close(pull, self):
-            needed = [one for one in self._gating(issue) if one.item != pull]
+            dependencies = [
+                dependency
+                for dependency in self._list_merge_gating_dependencies(issue)
+                if dependency.item != pull
+            ]
             if find_joined_pull(issue, self.state) == pull:
                 # A sub-plan cannot be closed before the merge that finishes its work.
-                needed = [
+                dependencies = [
                     dependency
-                    for dependency in needed
-                    if not closed.issuperset(self.list_pieces(dependency.item))
+                    for dependency in dependencies
+                    if not issues_to_close.issuperset(self.list_leaf_items(dependency.item))
                 ]
-            yield from ((one, issue) for one in needed if one.item not in closed)
-        needs = {link.target: link for link in own if link.relation is Relation.DEPENDS_ON}
-        for one in (*self._resolved(pull, needs), *self._gating(pull)):
-            if one.item not in closed or (one.of == pull and self._is_imposed(one)):
-                yield one, None
+            yield from (
+                (dependency, issue)
+                for dependency in dependencies
+                if dependency.item not in issues_to_close
+            )
+        unconfirmed_dependencies = {
+            link.target: link for link in unconfirmed_links if link.relation is Relation.DEPENDS_ON
+        }
+        for dependency in (
+            *self._resolve_dependencies(pull, unconfirmed_dependencies),
+            *self._list_merge_gating_dependencies(pull),
+        ):
+            if dependency.item not in issues_to_close or (
+                dependency.of == pull and self._is_imposed_by_others(dependency)
+            ):
+                yield dependency, None
 
-    def _gating(self, item: IssueId) -> list[Dependency]:
-        """The own and inherited dependencies of ``item`` that may hold a gate."""
-        return [needed for needed in self._inherited(item) if not needed.order]
-
-    def unresolved_to_merge(self, pull: IssueId) -> list[BlockerReference]:
-        """The unresolved references of ``pull`` and of the issues that it closes, waived or not."""
-        items = (pull, *list_issues_to_close(pull, self))
-        references = dict.fromkeys(found for item in items for found in self.references(item))
+    def _list_merge_gating_dependencies(self, item: IssueId) -> list[Dependency]:
+        """List the own and inherited dependencies of ``item`` that can hold up a merge: all but those from a
+        plan's order.
+        """
         return [
-            found for found in references if found.is_unresolved(self.sees) and not found.by_order
+            dependency
+            for dependency in self._list_distinct_dependencies(item)
+            if not dependency.order
         ]
 
-    def _is_imposed(self, dependency: Dependency) -> bool:
-        """Whether somebody other than the pull request's author states the dependency, outside the description."""
+    def list_unresolved_merge_references(self, pull: IssueId) -> list[BlockerReference]:
+        """List the unresolved references to blockers of ``pull`` and of the issues that it closes, waived or not."""
+        items = (pull, *list_issues_to_close(pull, self))
+        references = dict.fromkeys(
+            reference for item in items for reference in self.find_blocker_references(item)
+        )
+        return [
+            reference
+            for reference in references
+            if reference.is_unresolved(self.sees) and not reference.by_order
+        ]
+
+    def _is_imposed_by_others(self, dependency: Dependency) -> bool:
+        """Return whether somebody other than the pull request's author states ``dependency``, outside the
+        description.
+        """
         record = self.state.links[dependency.link]
         author = self.state.items[dependency.of].author
-        links = (
+        sources = (
             record.declaration,
-            *(one for one in record.weighty if one.origin != Origin(dependency.of)),
+            *(proof for proof in record.weighty if proof.origin != Origin(dependency.of)),
         )
-        return any(one.provenance.by != author.id for one in links if one is not None)
+        return any(source.provenance.by != author.id for source in sources if source is not None)
 
-    def open_work(self, item: IssueId) -> tuple[IssueId, ...]:
-        """The open items in the work of ``item``, except those that wait for it. Master issues that only coordinate
-        each other do not count as each other's work.
+    def find_open_work(self, item: IssueId) -> tuple[IssueId, ...]:
+        """Return the open items in the direct work of ``item``, except those that wait for it and are not its parts.
+
+        Master issues that only coordinate each other do not count as each other's work.
         """
-        if not (work := self.work_of(item)):
+        if not (work_items := self.find_work_items(item)):
             return ()
-        parts = self.parts(item)
-        needed_by = self.needed_by(item)
+        parts = self.find_parts(item)
+        dependents = self.find_stated_dependents(item)
         peers = self.masters if item in self.masters else ()
-        own = (one for one in work if one in parts or not (one in needed_by or one in peers))
-        return tuple(sorted(filter(self.is_open, {*map(self.original, own)} - {item})))
+        own_work = (
+            work_item
+            for work_item in work_items
+            if work_item in parts or not (work_item in dependents or work_item in peers)
+        )
+        return tuple(
+            sorted(filter(self.is_open, {*map(self.resolve_duplicate, own_work)} - {item}))
+        )
 
-    def awaited(self, item: IssueId) -> list[IssueId]:
-        """The open items that must end before an open ``item`` can: its blockers and its work."""
+    def list_awaited_items(self, item: IssueId) -> list[IssueId]:
+        """List the open items that must end before the open ``item`` can: its blockers and its work."""
         if not self.is_open(item):
             return []
-        blockers = (one.item for one in self.blockers(item) if self.is_open(one.item))
-        return [*dict.fromkeys((*blockers, *self.open_work(item)))]
+        blockers = (
+            blocker.item for blocker in self.find_blockers(item) if self.is_open(blocker.item)
+        )
+        return [*dict.fromkeys((*blockers, *self.find_open_work(item)))]
 
-    def served(self, item: IssueId) -> list[IssueId]:
-        """The open items whose :meth:`open_work` includes an open ``item``."""
-        found = set[IssueId]()
-        for one in self.stood_for(item):
-            parents = self.parents(one)
-            needs = self.needs(one)
-            peers = self.masters if one in self.masters else ()
-            wholes = filter(self.is_open, self.wholes(one))
-            found.update(up for up in wholes if up in parents or not (up in needs or up in peers))
-        return sorted(found - {item})
+    def list_open_containing_items(self, item: IssueId) -> list[IssueId]:
+        """List the open items whose open work includes the open ``item``. This is the inverse of
+        :meth:`find_open_work`.
+        """
+        containing_items = set[IssueId]()
+        for alias in self.list_item_and_duplicates(item):
+            parents = self.find_parents(alias)
+            dependencies = self.find_stated_dependencies(alias)
+            peers = self.masters if alias in self.masters else ()
+            candidates = filter(self.is_open, self.find_containing_items(alias))
+            containing_items.update(
+                candidate
+                for candidate in candidates
+                if candidate in parents or not (candidate in dependencies or candidate in peers)
+            )
+        return sorted(containing_items - {item})
 
-    def obstacles(self, item: IssueId) -> tuple[Reason, ...]:
-        """The reasons why ``item`` must not be closed as done."""
-        stopping = (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.UNRESOLVED, Why.OPEN_PARTS)
-        shown = tuple(one for one in self.standing(item).reasons if one.why in stopping)
-        if not shown and self.has_lost_work(item):
-            return (Reason(Why.UNRESOLVED),)
-        return shown
+    def find_reasons_against_closing(self, item: IssueId) -> tuple[StatusReason, ...]:
+        """Return the reasons why ``item`` must not be closed as done: its blockers and its open parts."""
+        preventing_kinds = (
+            ReasonKind.WAITS,
+            ReasonKind.WAITS_FOR_DROPPED,
+            ReasonKind.UNRESOLVED,
+            ReasonKind.OPEN_PARTS,
+        )
+        reasons = tuple(
+            reason for reason in self.explain_status(item).reasons if reason.why in preventing_kinds
+        )
+        if not reasons and self.has_unreachable_work(item):
+            return (StatusReason(ReasonKind.UNRESOLVED),)
+        return reasons
 
 
-def for_readers(state: State, where: RepoId | None, now: Instant | None = None) -> Work:
-    """The model for the readers of the repository ``where``; ``None`` has everything, even what is out of reach."""
-    if where is None:
+def build_work_for_readers(
+    state: State, reader_repo: RepoId | None, now: Instant | None = None
+) -> Work:
+    """Build the model of work as the readers of the repository ``reader_repo`` may see it.
+
+    If ``reader_repo`` is None, the model has everything, even the repositories that are out of reach.
+    """
+    if reader_repo is None:
         return Work(state, state.repositories.__contains__, now)
-    sees = cache(lambda repo: may_know(state, repo, where))
-    return Work(state, sees, now, lambda repo: may_know_in_reach(state, repo, where))
+    sees = cache(lambda repo: may_know(state, repo, reader_repo))
+    return Work(state, sees, now, lambda repo: may_know_in_reach(state, repo, reader_repo))

@@ -1,4 +1,4 @@
-"""Statuses, reasons and ranks in words."""
+"""Renders statuses and their reasons as text for people."""
 
 from collections.abc import Callable, Iterable
 
@@ -8,41 +8,53 @@ from bot.text.escape import quoted
 from bot.text.hidden import without_hidden
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
-from bot.work.reasons import Reason, Standing, Status
+from bot.work.reasons import ExplainedStatus, Status, StatusReason
 
 TEXTS = Texts(__file__)
-NAMED = 3
-"""The most items that one reason names."""
+MAX_NAMED_ITEMS = 3
+"""The maximum number of items that the text of one reason names."""
 
-Name = Callable[[IssueId], Markdown]
+ItemNamer = Callable[[IssueId], Markdown]
+"""A function that renders the name of an item."""
 
 
-def status_words(status: Status, language: Language) -> Markdown:
+def render_status(status: Status, language: Language) -> Markdown:
     return TEXTS[language].status(value=status.value)
 
 
-def taken_words(taken: Taken, language: Language) -> Markdown:
-    """Such as "claimed by `builder`". A login is code, so that nobody is notified."""
+def render_taken(taken: Taken, language: Language) -> Markdown:
+    """Render who has taken an issue, such as "claimed by `builder`".
+
+    A login is formatted as code, so that nobody is notified.
+    """
     return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MOST_LAPSES)
 
 
-def describe_unfound_causes(language: Language) -> Markdown:
-    """Say why a reference may lead nowhere, in words that fit a hidden item as well as a missing one."""
+def describe_why_reference_is_unresolved(language: Language) -> Markdown:
+    """Explain why a reference may lead to no item, in words that fit a hidden item as well as a missing one."""
     return TEXTS[language].unfound_causes()
 
 
-def reason_words(
-    reason: Reason, name: Name, language: Language = Language.ENGLISH, words: Words | None = None
+def render_reason(
+    reason: StatusReason,
+    name: ItemNamer,
+    language: Language = Language.ENGLISH,
+    words: Words | None = None,
 ) -> Markdown:
-    """Words that follow the name of the item, such as "waits for gear#1". With ``words``, it may quote people."""
-    say = TEXTS[language]
-    names = Markdown(", ").join(map(name, reason.items[:NAMED]))
-    return say.reason(
+    """Render ``reason`` as a phrase that follows the name of the item, such as "waits for gear#1".
+
+    If ``words`` is given, it is used to look up people's texts, which the phrase may then quote.
+    """
+    templates = TEXTS[language]
+    names = Markdown(", ").join(map(name, reason.items[:MAX_NAMED_ITEMS]))
+    return templates.reason(
         why=reason.why.value,
-        names=say.some(names=names, more=len(reason.items[NAMED:])) if names else "",
+        names=templates.some(names=names, more=len(reason.items[MAX_NAMED_ITEMS:]))
+        if names
+        else "",
         several=len(reason.items) > 1,
         through=name(reason.through) if reason.through else "",
-        taken=taken_words(reason.taken, language) if reason.taken else "",
+        taken=render_taken(reason.taken, language) if reason.taken else "",
         label=reason.label,
         quotes=_quote_spans(reason.quotes, words, language) if words else "",
         asker=reason.asker,
@@ -51,27 +63,30 @@ def reason_words(
 
 
 def _quote_spans(spans: Iterable[Span], words: Words, language: Language) -> Markdown:
-    """Quote the first ``spans`` as code; nothing if their texts are erased."""
-    written = ((words(span.text) or "")[span.start : span.end] for span in spans)
-    found = map(without_hidden, written)
-    quotes = [Markdown(quoted(quote)) for quote in dict.fromkeys(found) if quote]
-    return TEXTS[language].some(names=Markdown(", ").join(quotes[:NAMED]), more=len(quotes[NAMED:]))
-
-
-def reasons_words(
-    reasons: Iterable[Reason],
-    name: Name,
-    language: Language = Language.ENGLISH,
-    words: Words | None = None,
-) -> Markdown:
-    return Markdown(TEXTS[language].joint() + " ").join(
-        reason_words(one, name, language, words) for one in reasons
+    """Quote the first few ``spans`` as code. A span whose text was erased is left out."""
+    passages = ((words(span.text) or "")[span.start : span.end] for span in spans)
+    visible_passages = map(without_hidden, passages)
+    quotes = [Markdown(quoted(quote)) for quote in dict.fromkeys(visible_passages) if quote]
+    return TEXTS[language].some(
+        names=Markdown(", ").join(quotes[:MAX_NAMED_ITEMS]), more=len(quotes[MAX_NAMED_ITEMS:])
     )
 
 
-def as_data(
-    standing: Standing, name: Name, key: str = "status", words: Words | None = None
+def render_reasons(
+    reasons: Iterable[StatusReason],
+    name: ItemNamer,
+    language: Language = Language.ENGLISH,
+    words: Words | None = None,
+) -> Markdown:
+    """Render all ``reasons`` as one phrase that follows the name of the item."""
+    return Markdown(TEXTS[language].joint() + " ").join(
+        render_reason(reason, name, language, words) for reason in reasons
+    )
+
+
+def serialize_status(
+    explained: ExplainedStatus, name: ItemNamer, key: str = "status", words: Words | None = None
 ) -> dict[str, object]:
-    """``standing`` as JSON fields."""
-    reasons = [str(reason_words(one, name, words=words)) for one in standing.reasons]
-    return {key: standing.status.value, "reasons": reasons}
+    """Return a status and its rendered reasons as JSON fields."""
+    reasons = [str(render_reason(reason, name, words=words)) for reason in explained.reasons]
+    return {key: explained.status.value, "reasons": reasons}

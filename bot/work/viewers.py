@@ -1,6 +1,7 @@
 """Groups viewers by the references that they cannot resolve, so that each group gets its own events.
 
-A link blocks only those who see its repositories. A reference is the opposite: it blocks those who do not.
+A link blocks an item only for viewers who see its repositories. A reference is the opposite: it blocks for
+viewers who do not see them.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -9,24 +10,28 @@ from bot.frozen import dataclass
 from bot.vocabulary import IssueId, RepoId
 from bot.work.references import BlockerReference
 
-MOST_GROUPS = 64
-"""The most groups for one item. Those that see the most come first."""
+MAX_VIEWER_GROUPS = 64
+"""The maximum number of groups of viewers for one item. The groups that see the most repositories come first."""
 
 
 @dataclass(frozen=True, slots=True)
-class Viewers:
-    """The viewers who see all of ``seen``, and none of ``unseen``."""
+class ViewerGroup:
+    """The viewers who see all repositories in ``seen``, and none of those in ``unseen``."""
 
     seen: frozenset[RepoId] = frozenset()
     unseen: frozenset[RepoId] = frozenset()
 
     @property
-    def exclusions(self) -> list[frozenset[RepoId]]:
-        """``unseen`` as groups for ``unless_all``."""
+    def excluding_groups(self) -> list[frozenset[RepoId]]:
+        """Each repository of ``unseen`` as a group of its own, in the form that an event's ``unless_all`` takes."""
         return [frozenset({repo}) for repo in sorted(self.unseen)]
 
-    def find_blocked(self, references: Iterable[BlockerReference]) -> set[tuple[IssueId, IssueId]]:
-        """Find the items that ``references`` block for all these viewers, each with the item whose text does so."""
+    def find_blocked_items(
+        self, references: Iterable[BlockerReference]
+    ) -> set[tuple[IssueId, IssueId]]:
+        """Return the items that ``references`` block for all these viewers, each paired with the item whose
+        text says so.
+        """
         return {
             (reference.of, reference.origin.item)
             for reference in references
@@ -34,26 +39,31 @@ class Viewers:
         }
 
 
-def group_viewers(*versions: Sequence[BlockerReference]) -> list[Viewers]:
-    """Divide all viewers into groups that agree on what each of the ``versions`` of an item's references blocks."""
-    groups: list[Viewers] = []
-    ahead = [Viewers()]
-    while ahead and len(groups) < MOST_GROUPS:
-        viewers = ahead.pop()
+def group_viewers(*versions: Sequence[BlockerReference]) -> list[ViewerGroup]:
+    """Divide all viewers into groups whose members agree on what an item's references block.
+
+    ``versions`` are the lists of the item's references at different times, and a group agrees on each of
+    them.
+    """
+    groups: list[ViewerGroup] = []
+    to_divide = [ViewerGroup()]
+    while to_divide and len(groups) < MAX_VIEWER_GROUPS:
+        viewers = to_divide.pop()
         repo = min(_find_dividing_repos(viewers, versions), default=None)
         if repo is None:
             groups.append(viewers)
         else:
-            ahead.append(Viewers(viewers.seen, viewers.unseen | {repo}))
-            ahead.append(Viewers(viewers.seen | {repo}, viewers.unseen))
+            to_divide.append(ViewerGroup(viewers.seen, viewers.unseen | {repo}))
+            to_divide.append(ViewerGroup(viewers.seen | {repo}, viewers.unseen))
     return groups
 
 
 def _find_dividing_repos(
-    viewers: Viewers, versions: Iterable[Sequence[BlockerReference]]
+    viewers: ViewerGroup, versions: Iterable[Sequence[BlockerReference]]
 ) -> Iterator[RepoId]:
+    """Yield the repositories whose visibility would make members of ``viewers`` disagree on what is blocked."""
     for references in versions:
-        blocked = viewers.find_blocked(references)
+        blocked = viewers.find_blocked_items(references)
         for reference in references:
             is_settled = (reference.of, reference.origin.item) in blocked
             if not is_settled and reference.resolved_in.isdisjoint(viewers.seen):

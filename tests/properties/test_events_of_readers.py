@@ -63,8 +63,8 @@ def check_that_events_add_up_to_the_state(harness: ReplicaHarness) -> None:
     assert blocked == {
         item
         for item in here
-        if work.unmet(item)
-        or any(found.is_unresolved(work.sees) for found in work.references(item))
+        if work.find_unmet_dependencies(item)
+        or any(found.is_unresolved(work.sees) for found in work.find_blocker_references(item))
     }
 
 

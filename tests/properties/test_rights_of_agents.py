@@ -44,8 +44,8 @@ from bot.record.plain import to_plain
 from bot.record.policy import Agent
 from bot.state.feature_tables import claims
 from bot.vocabulary import DAY, Permission, Relation, Visibility
-from bot.work.board import Board
-from bot.work.status import for_readers
+from bot.work.board import StatusBoard
+from bot.work.status import build_work_for_readers
 from tests.conftest import LONG
 from tests.features.claims.group import GroupHarness
 from tests.features.claims.harness import MINUTE, OPEN, AgentHarness, operation_of
@@ -415,14 +415,14 @@ def test_no_member_of_a_group_tells_or_allows_more(seed: int) -> None:
 
 
 def with_all(viewer: Any) -> Any:
-    return for_readers(viewer.state, None)
+    return build_work_for_readers(viewer.state, None)
 
 
 BUGS: dict[str, tuple[object, str, object]] = {
     "hidden blockers count": (
         backlog,
         "Board",
-        lambda state, _, now: Board(state, state.repositories, now),
+        lambda state, _, now: StatusBoard(state, state.repositories, now),
     ),
     "hidden blockers count in a thread": (Audience, "work", property(with_all)),
     "hidden blockers are listed": (Caller, "work", with_all),
@@ -443,7 +443,7 @@ BUGS: dict[str, tuple[object, str, object]] = {
     "hidden blockers end offers": (
         offers,
         "for_readers",
-        lambda state, _: for_readers(state, None),
+        lambda state, _: build_work_for_readers(state, None),
     ),
     "hidden work decides what is offered": (team_input, "may_know", lambda *_: True),
     "hidden offers are listed": (

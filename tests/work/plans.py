@@ -2,7 +2,7 @@
 
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.work.texts import as_data
+from bot.work.texts import serialize_status
 from tests.replica.harness import place
 from tests.work.gate import Gate
 
@@ -30,8 +30,8 @@ class PlanHarness(Gate):
         """Return the status of ``issue`` and its reasons, as the terminal shows them."""
         self.settle()
         audience = Audience(self.state, self.history.text, "", now=self.now)
-        standing = audience.work.standing(self.id(issue))
-        data = as_data(standing, audience.short, words=audience.words)
+        standing = audience.work.explain_status(self.id(issue))
+        data = serialize_status(standing, audience.short, words=audience.words)
         return "; ".join((data["status"], *data["reasons"]))
 
     def read_rollup(self):

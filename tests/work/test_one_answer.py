@@ -18,9 +18,9 @@ from bot.orchestrator.sync import follow_up
 from bot.record.policy import Agent
 from bot.vocabulary import RepoName
 from bot.work import board
-from bot.work.order import may_have, open_items, sort_out
+from bot.work.order import find_open_items, group_by_status, prefilter_by_status
 from bot.work.reasons import Status
-from bot.work.status import Work, for_readers
+from bot.work.status import Work, build_work_for_readers
 from tests.conftest import LONG
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -98,7 +98,9 @@ class Play:
                     harness.act(acts.MergePull("anna", pull.repo, pull.number))
 
     def work(self) -> Work:
-        return for_readers(self.harness.state, self.harness.id(PLAN).repo, self.harness.now)
+        return build_work_for_readers(
+            self.harness.state, self.harness.id(PLAN).repo, self.harness.now
+        )
 
     def named(self, items: Any) -> list[str]:
         return [self.harness.written(one) for one in items]
@@ -116,22 +118,26 @@ def numbers(line: str, *words: str) -> list[int]:
 def check_what_is_kept(play: Play) -> None:
     """The roll-up and the labels on GitHub, and the agents' board, against a model that is computed anew."""
     harness, work = play.harness, play.work()
-    found = sort_out(open_items(work, harness.id(PLAN)), work)
+    found = group_by_status(find_open_items(work, harness.id(PLAN)), work)
     (text,) = harness.shown(PLAN) or ("",)
     assert in_text(text, "**Ready**", "-") == play.named(one.item for one in found.ready), "roll-up"
     shown = numbers(text.partition("\n")[0], "in progress", "waiting", "on hold")
-    assert shown == [found.counts().get(one, 0) for one in ("taken", "blocked", "on_hold")], (
-        "roll-up"
+    assert shown == [
+        found.count_by_status().get(one, 0) for one in ("taken", "blocked", "on_hold")
+    ], "roll-up"
+    every = group_by_status(
+        (one for one in find_open_items(work) if "Shop" not in harness.written(one)), work
     )
-    every = sort_out((one for one in open_items(work) if "Shop" not in harness.written(one)), work)
     answer = harness.call("ada", tools.Ready(limit=100))
     assert harness.ready(limit=100) == play.named(one.item for one in every.ready), "board"
-    assert answer["counts"] == every.counts(), "board"
+    assert answer["counts"] == every.count_by_status(), "board"
     for name in (one for one in play.items + play.pulls if not one.startswith("Vault")):
-        play.statuses.add(work.status(harness.id(name)))
-        assert ("blocked" in harness.labels(name)) == bool(work.blockers(harness.id(name))), "label"
+        play.statuses.add(work.get_status(harness.id(name)))
+        assert ("blocked" in harness.labels(name)) == bool(work.find_blockers(harness.id(name))), (
+            "label"
+        )
     for item in (one for one in harness.state.items.values() if work.sees(one.id.repo)):
-        assert [*may_have(work.status(item.id), [item], work)], "search"
+        assert [*prefilter_by_status(work.get_status(item.id), [item], work)], "search"
 
 
 def check_what_is_asked(play: Play) -> None:
@@ -191,13 +197,13 @@ def test_all_surfaces_agree(seed: int) -> None:
 
 
 def reversed_order(items: Any, work: Work) -> Any:
-    found = sort_out(items, work)
+    found = group_by_status(items, work)
     return replace(found, ready=found.ready[::-1])
 
 
 BUGS: dict[str, tuple[object, str, object, str]] = {
     "another order": (texts, "sort_out", reversed_order, "reply"),
-    "only direct work": (data, "scope", lambda plan, work: {*work.open_work(plan)}, "roll-up"),
+    "only direct work": (data, "scope", lambda plan, work: {*work.find_open_work(plan)}, "roll-up"),
     "a stale board": (board, "affected", lambda items, *_: dict.fromkeys(items, False), "board"),
     "no follow-ups": (follow_up.FOLLOW_UPS, "rows", (), "roll-up|label"),
 }

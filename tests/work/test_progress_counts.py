@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.rollup import events
 from bot.lab.sandbox import acts
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import place
 
@@ -20,10 +20,10 @@ def test_one_count_equals_those_for_each_hidden_repository(
 
     def check() -> None:
         harness.settle()
-        counts = events._counts(plan, for_readers(harness.state, None))
+        counts = events._counts(plan, build_work_for_readers(harness.state, None))
         with monkeypatch.context() as slow:
             slow.setattr(events, "_is_apart", lambda *_: False)
-            assert counts == events._counts(plan, for_readers(harness.state, None))
+            assert counts == events._counts(plan, build_work_for_readers(harness.state, None))
 
     if listed:
         harness.rewrite("anna", "WAZAA#29", "- [ ] gerivdb/Vault#7")

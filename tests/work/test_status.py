@@ -9,7 +9,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import DAY, Instant, RepoName, Visibility
-from bot.work.texts import as_data
+from bot.work.texts import serialize_status
 from tests.features.claims.harness import AGENTS, AgentHarness
 from tests.messaging.heard import as_user, heard
 from tests.replica.harness import place, policy
@@ -24,7 +24,7 @@ def harness_with(**settings: object) -> AgentHarness:
 def standing(harness: AgentHarness, where: str) -> str:
     harness.settle()
     audience = Audience(harness.state, harness.history.text, "", now=harness.now)
-    data = as_data(audience.work.standing(harness.id(where)), audience.short)
+    data = serialize_status(audience.work.explain_status(harness.id(where)), audience.short)
     return "; ".join((str(data["status"]), *data["reasons"]))  # type: ignore[misc]
 
 
@@ -98,7 +98,7 @@ def test_only_a_persons_label_is_a_hold() -> None:
     while "blocked" in harness.labels(CHORE) or harness.state.outbox:
         harness.step()
         work = Audience(harness.state, harness.history.text, "").work
-        assert work.status(harness.id(CHORE)) != "on hold"
+        assert work.get_status(harness.id(CHORE)) != "on hold"
     assert standing(harness, CHORE) == "ready"
 
     harness.does(acts.AddLabel, "anna", CHORE, "blocked")

@@ -8,7 +8,7 @@ from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
 from bot.vocabulary import HOUR
 from bot.work.reasons import Status
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import AgentHarness
 from tests.messaging.heard import as_user, heard
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, place, seeded_store
@@ -21,7 +21,7 @@ CHORE = "WAZAA#31"
 def read_status(harness: AgentHarness, where: str) -> Status:
     harness.settle()
     item = harness.id(where)
-    return for_readers(harness.state, item.repo).status(item)
+    return build_work_for_readers(harness.state, item.repo).get_status(item)
 
 
 @pytest.mark.parametrize(

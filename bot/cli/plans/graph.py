@@ -62,7 +62,7 @@ def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
         {
             "item": name,
             "title": audience.title_words(item),
-            "status": audience.work.status(item) if item in audience.state.items else None,
+            "status": audience.work.get_status(item) if item in audience.state.items else None,
         }
         for item, name in names.items()
     ]

@@ -28,8 +28,8 @@ from bot.state.repo_settings import masters
 from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
 from bot.system.terminal import program_name
 from bot.vocabulary import IssueId, RepoId
-from bot.work.plan import progress
-from bot.work.texts import as_data
+from bot.work.plan import compute_progress
+from bot.work.texts import serialize_status
 
 Line = tuple[str, bool]
 """A line of the overview, and whether a terminal shows it without ``--all``."""
@@ -178,9 +178,9 @@ def _row(found: Opened, item: IssueId) -> ItemStatus:
 def _item_document(found: Opened, item: IssueId) -> Any:
     row = _row(found, item)
     audience = found.audience()
-    done = progress(item, audience.work)
+    done = compute_progress(item, audience.work)
     work = (
-        as_data(audience.work.standing(item), audience.short, words=audience.words)
+        serialize_status(audience.work.explain_status(item), audience.short, words=audience.words)
         if row.seen
         else {}
     )
@@ -193,7 +193,7 @@ def _show_item(found: Opened, item: IssueId, whole: bool) -> None:
     row = _row(found, item)
     audience = found.audience()
     is_plan = bool(row.seen) and (
-        item in masters(found.state) or bool(progress(item, audience.work).pieces)
+        item in masters(found.state) or bool(compute_progress(item, audience.work).pieces)
     )
     if is_plan:
         show_roll_up(_report(found).roll_up(item), whole=whole)

@@ -37,8 +37,8 @@ from bot.state.model import State
 from bot.state.views import ref_of
 from bot.text.mentions import Mention, most_mentions
 from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
-from bot.work.plan import scope
-from bot.work.status import for_readers
+from bot.work.plan import find_remaining_items
+from bot.work.status import build_work_for_readers
 
 MOST = 1_000
 """Items that are read for one scan. A plan with more needs a scan of its repositories."""
@@ -79,8 +79,8 @@ class PlanReader:
             read |= due
             view = counting_unknown(scanner.state)
             view.tables = view.tables.set(TRACKED.name, Map(dict.fromkeys(plans, True)))
-            work = for_readers(view, None)
-            due = {one for plan in plans for one in scope(plan, work)} - read
+            work = build_work_for_readers(view, None)
+            due = {one for plan in plans for one in find_remaining_items(plan, work)} - read
         for repo, entries in self._entries.items():
             await PullImporter(entries).run()
             await scanner.end(

@@ -27,10 +27,10 @@ from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.state.views import parked, ref_of
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
-from bot.work.activity import PlanActivity, assess_activity, order_plans
-from bot.work.order import Ranked, open_items, sort_out
+from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
+from bot.work.order import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import Status
-from bot.work.texts import as_data
+from bot.work.texts import serialize_status
 
 Data = dict[str, Any]
 LISTED = 10
@@ -56,9 +56,9 @@ class Report:
         repos = self._repos
         items = [one for one in state.items.values() if one.id.repo in repos]
         work = self._audience.work
-        backlog = sort_out((one for one in open_items(work) if one.repo in repos), work)
+        backlog = group_by_status((one for one in find_open_items(work) if one.repo in repos), work)
         ready = backlog.ready
-        blocked = sorted(backlog.having(Status.BLOCKED), key=self._newest)
+        blocked = sorted(backlog.list_with_status(Status.BLOCKED), key=self._newest)
         statements = (one for at, one in state.statements.items() if at.item.repo in repos)
         return {
             "repositories": sorted(str(state.repositories[one].snapshot.name) for one in repos),
@@ -85,7 +85,7 @@ class Report:
         state = self._state
         plans = (one for one in masters(state) if one.repo in self._repos and one in state.items)
         activities = {plan: assess_activity(plan, self._audience.work) for plan in plans}
-        return [self._plan(plan, activities[plan]) for plan in order_plans(activities)]
+        return [self._plan(plan, activities[plan]) for plan in sort_plans_by_activity(activities)]
 
     def everything(self) -> Data:
         """Each item and each link, closed ones included."""
@@ -169,8 +169,10 @@ class Report:
             "title": self._audience.words(known.title),
             "trusted": trusted(known.author, item.repo, self._state),
             "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
-        } | as_data(
-            self._audience.work.standing(item), self._audience.short, words=self._audience.words
+        } | serialize_status(
+            self._audience.work.explain_status(item),
+            self._audience.short,
+            words=self._audience.words,
         )
 
     def _link(self, link: Link) -> Data:
@@ -189,12 +191,12 @@ class Report:
             "last_progress": day(activity.progressed_at) if activity.progressed_at else None,
         }
 
-    def _ranked(self, one: Ranked) -> Data:
+    def _ranked(self, one: RankedItem) -> Data:
         active = day(self._state.items[one.item].updated_at)
         return self._item(one.item) | {"why": str(why(one, self._audience.short)), "active": active}
 
     def _waiting(self, item: IssueId) -> Data:
-        blockers = self._audience.work.blockers(item)
+        blockers = self._audience.work.find_blockers(item)
         return self._item(item) | {"waits_for": [self._name(one.item) for one in blockers]}
 
     def _taken(self, item: IssueId) -> Data:

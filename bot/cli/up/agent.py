@@ -77,7 +77,7 @@ def describe_agent_issues(ledger: Opened) -> Iterator[str]:
     yield f"An agent takes {which} when they are ready, and those on which you press Run:"
     for item in issues[:LISTED]:
         title = one_line(audience.title_words(item) or "")
-        yield f"  {ref_of(ledger.state, item)}  {title}  ({audience.work.status(item).value})"
+        yield f"  {ref_of(ledger.state, item)}  {title}  ({audience.work.get_status(item).value})"
     if issues[LISTED:]:
         yield f"  and {len(issues[LISTED:])} more"
 

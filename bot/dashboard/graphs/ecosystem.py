@@ -17,8 +17,8 @@ from bot.dashboard.graphs.drawing import (
 from bot.dashboard.page import Data, Viewer
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import IssueId, RepoId
-from bot.work.graph import reached
-from bot.work.plan import progress
+from bot.work.graph import find_reachable
+from bot.work.plan import compute_progress
 
 NODES = 30
 """Fewer than in a plan's graph: repositories often depend on each other in both directions."""
@@ -36,8 +36,8 @@ class Map:
         self._plans = [*filter(work.is_open, dict.fromkeys(masters_in_order(self._state)))]
         self._waits = [
             (one.item, item)
-            for item in sorted(filter(work.is_open, work.with_needs()))
-            for one in work.blockers(item)
+            for item in sorted(filter(work.is_open, work.find_items_with_dependencies()))
+            for one in work.find_blockers(item)
             if one.of == item  # what its parts inherit would be counted again
         ]
 
@@ -80,13 +80,18 @@ class Map:
         }
 
     def _under(self, plan: IssueId) -> set[IssueId]:
-        return {plan, *reached(plan, self._work.open_work)}
+        return {plan, *find_reachable(plan, self._work.find_open_work)}
 
     def _above(self, item: IssueId) -> set[IssueId]:
         """The nearest open plans that ``item`` is work of."""
         work = self._work
-        found = reached(
-            item, lambda one: work.served(one) if one == item or one not in work.masters else ()
+        found = find_reachable(
+            item,
+            lambda one: (
+                work.list_open_containing_items(one)
+                if one == item or one not in work.masters
+                else ()
+            ),
         )
         return {one for one in found if one in work.masters}
 
@@ -151,7 +156,7 @@ class Map:
         """The dependencies with one end ``inside``: first what that part waits for, then what it blocks."""
 
         def end(item: IssueId) -> Data:
-            return {"item": self._viewer.item(item), "status": self._work.status(item).value}
+            return {"item": self._viewer.item(item), "status": self._work.get_status(item).value}
 
         def listed(waits: list[Wait]) -> Data:
             rows = [{"first": end(a), "then": end(b)} for a, b in waits[:LISTED]]
@@ -164,7 +169,7 @@ class Map:
 
     def _plan(self, plan: IssueId) -> Data:
         item = self._viewer.item(plan)
-        found = progress(plan, self._work)
+        found = compute_progress(plan, self._work)
         name = f"{item['repository']}/{plan.number}"
         return {
             "item": item,

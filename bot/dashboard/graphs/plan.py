@@ -37,7 +37,7 @@ def graph(contents: Contents, query: dict[str, str]) -> Data:
     waiting = ends(waits)
     items = (one for one in contents.listed if isinstance(one, IssueId))
     others = [one for one in items if one not in drawn and one not in waiting and passes(one)]
-    others.sort(key=lambda one: _ORDER[work.status(one)])
+    others.sort(key=lambda one: _ORDER[work.get_status(one)])
 
     def node(item: IssueId) -> Data:
         return _node(plan.row(item, drawn)) | {"critical": item in path, "faint": not passes(item)}
@@ -101,10 +101,10 @@ def _dependencies(plan: Plan, path: Sequence[IssueId]) -> tuple[Edges[IssueId], 
     waits: Edges[IssueId] = {edge: {"kind": "part", "critical": True} for edge in pairwise(path)}
     met: Edges[IssueId] = {}
     for item in dict.fromkeys(chain(path, plan.status)):
-        for one in work.blockers(item):
+        for one in work.find_blockers(item):
             waits[one.item, item] = waits.get((one.item, item), {}) | {"kind": "waits"}
-        for one in work.dependencies(item):
-            if work.is_met(item, one):
+        for one in work.find_direct_dependencies(item):
+            if work.is_dependency_met(item, one):
                 met[one.item, item] = {"kind": "met"}
     return (
         {(a, b): fields for (a, b), fields in waits.items() if a != b},

@@ -48,7 +48,7 @@ def claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> Data:
         "item": viewer.item(item),
         "holder": str(claim.holder),
         "status": claim.stage.value,
-        "work_status": viewer.audience.work.status(item).value,
+        "work_status": viewer.audience.work.get_status(item).value,
         "pull_request": viewer.item(pull) if pull else None,
         "last_seen": iso(claim.seen),
         "until": iso(claim.until),

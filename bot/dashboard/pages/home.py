@@ -36,7 +36,7 @@ from bot.state.feature_tables.runs import failed_runs
 from bot.state.model import State
 from bot.state.repo_settings import masters_in_order
 from bot.vocabulary import HOUR, DraftId, IssueId
-from bot.work.activity import PlanActivity, assess_activity, order_plans
+from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
 
 LISTED = 50
 """Rows of each kind of need."""
@@ -134,7 +134,9 @@ def find_open_pulls(plan: Plan) -> set[IssueId]:
     """Find the open pull requests among the plan's work, and those that solve it."""
     audience = plan.audience
     planned = {plan.master, *plan.rollup.open}
-    solving = {pull for item in planned for pull in audience.work.near(item).solved_by}
+    solving = {
+        pull for item in planned for pull in audience.work.get_neighbours(item).solving_items
+    }
     return {item for item in planned | solving if audience.open(item) and is_pull(item, audience)}
 
 
@@ -144,7 +146,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     state = viewer.audience.state
     known = filter(audience.state_of, dict.fromkeys(masters_in_order(state)))
     activities = {master: assess_activity(master, audience.work) for master in known}
-    ordered = (Plan(master, viewer) for master in order_plans(activities))
+    ordered = (Plan(master, viewer) for master in sort_plans_by_activity(activities))
     plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
     found = signals(audience, viewer.habits)
     advice = brief([signal for signal in found if signal.rule not in NEEDS])
@@ -253,7 +255,7 @@ def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
         return None
     shown = plan.rollup
     then = summary["trend"][-1 - QUIET_WEEKS]
-    moving = (one for one in shown.in_progress if not plan.audience.work.open_work(one))
+    moving = (one for one in shown.in_progress if not plan.audience.work.find_open_work(one))
     if (shown.waits or shown.on_hold) and not shown.ready and not any(moving):
         return Risk.STUCK
     if any(one.rule is Concern.CRITICAL_PATH and one.evidence[0] == plan.master for one in found):

@@ -27,7 +27,7 @@ from bot.text.markdown.strip import without_markup
 from bot.vocabulary import IssueId, Permission
 from bot.work.reasons import Status
 from bot.work.status import is_workable
-from bot.work.texts import reason_words
+from bot.work.texts import render_reason
 
 
 async def _show_issue(viewer: Viewer, request: Request) -> Data:
@@ -35,10 +35,10 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     item = viewer.find(**request.path)
     audience = viewer.audience
     work = viewer.audience.work
-    standing = work.standing(item)
+    standing = work.explain_status(item)
     language = audience.state.policy.language
     reasons = (
-        reason_words(reason, audience.short, language, audience.words)
+        render_reason(reason, audience.short, language, audience.words)
         for reason in standing.reasons
         if not (reason.taken and reason.taken.stage is Stage.IN_REVIEW)  # The status says that.
     )

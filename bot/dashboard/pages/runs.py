@@ -78,7 +78,7 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
         "target": target(viewer, item),
         "url": f"/runs/{target(viewer, item)}",
         "state": how,
-        "status": viewer.audience.work.status(item).value,
+        "status": viewer.audience.work.get_status(item).value,
         "result": _result(viewer, last) if last else "",
         "profile": last.profile if last else "",
         "attempts": last.number if last else 0,

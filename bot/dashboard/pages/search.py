@@ -71,7 +71,7 @@ def _row(item: IssueId, viewer: Viewer) -> Data:
     is_plan = item in audience.work.masters
     return {
         "item": shown,
-        "status": audience.work.status(item).value,
+        "status": audience.work.get_status(item).value,
         "pull": known.kind is ItemKind.PULL_REQUEST,
         "plan": f"/masters/{shown['repository']}/{item.number}" if is_plan else None,
         "by": held.by if held and held.by else None,

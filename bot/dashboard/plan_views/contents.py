@@ -13,9 +13,9 @@ from bot.state.feature_tables.claims import Stage, taken
 from bot.state.feature_tables.runs import failing
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
-from bot.work.plan import Progress, has_work, is_pull, progress
-from bot.work.reasons import STATUS_OF, Status, Why
-from bot.work.texts import reason_words
+from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_pull_request
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
+from bot.work.texts import render_reason
 
 _ADDRESS = re.compile(
     r"https://github\.com/[\w.-]+/([\w.-]+)/(?:issues|pull)/(\d+)(?![\d…])[\w#/-]*"
@@ -49,8 +49,8 @@ class Contents:
         self.parent = plan.contained
         self.outside = plan.having(INDIRECT)
         self._open = {*plan.rollup.open}
-        wholes = (plan.master, *(one for one in self.parent if has_work(one, work)))
-        self.progress = {one: progress(one, work) for one in wholes}
+        wholes = (plan.master, *(one for one in self.parent if has_own_work_items(one, work)))
+        self.progress = {one: compute_progress(one, work) for one in wholes}
         self.parts = {one: self._parts(one, found) for one, found in self.progress.items()}
         self._words: dict[Task, str] = {}
         ended = (one for one in self.parent if not work.is_open(one))
@@ -60,19 +60,19 @@ class Contents:
             *(one for one in self.parts[plan.master] if isinstance(one, Task)),
         ]
 
-    def _parts(self, whole: IssueId, found: Progress) -> list[Part]:
+    def _parts(self, whole: IssueId, found: PlanProgress) -> list[Part]:
         """A pull request that solves another part has a line of its own only if something waits for it."""
         parts = list[Part]()
         for piece in found.pieces:
             parts += [Task(whole, piece.entry)] if piece.entry and not piece.items else piece.items
-        parts += (one for one in self.work.work_of(whole) if one in self._open)
+        parts += (one for one in self.work.find_work_items(whole) if one in self._open)
         return [one for one in dict.fromkeys(parts) if one not in (whole, self.plan.master)]
 
     def status(self, part: Part) -> Status | None:
         """An open task has none: nobody can work on it before it has an issue."""
         if isinstance(part, Task):
             return Status.DONE if part.entry.ticked else None
-        return self.work.status(part)
+        return self.work.get_status(part)
 
     def matches(self, part: Part) -> bool:
         if not isinstance(part, Task):
@@ -100,11 +100,11 @@ class Contents:
         found = self.progress.get(part)
         held = taken(part, state) if self.work.is_open(part) else None
         pull = held.pull if held else None
-        blockers = (one.item for one in self.work.blockers(part))
-        author = self.work.is_open(part) and is_pull(part, self.work)
+        blockers = (one.item for one in self.work.find_blockers(part))
+        author = self.work.is_open(part) and is_pull_request(part, self.work)
         return {
             "item": viewer.item(part),
-            "status": self.work.status(part).value,
+            "status": self.work.get_status(part).value,
             "by": f"@{state.items[part].author.login}" if author else held.by if held else "",
             "pull": viewer.item(pull) if pull else None,
             "failing": self.work.is_open(part) and bool(failing(state, pull or part)),
@@ -118,14 +118,21 @@ class Contents:
 
     def _note(self, item: IssueId) -> str:
         """The reason for a status, where the rest of the line does not show it."""
-        for reason in self.work.standing(item).reasons:
+        for reason in self.work.explain_status(item).reasons:
             if (
-                STATUS_OF[reason.why] in (Status.ON_HOLD, Status.DROPPED)
+                STATUS_BY_REASON[reason.why] in (Status.ON_HOLD, Status.DROPPED)
                 or reason.why
-                in (Why.WAITS_FOR_DROPPED, Why.UNRESOLVED, Why.SIDE_BRANCH, Why.UPSTREAM)
-                or reason.why is Why.IMPLEMENTATION_MERGED
+                in (
+                    ReasonKind.WAITS_FOR_DROPPED,
+                    ReasonKind.UNRESOLVED,
+                    ReasonKind.SIDE_BRANCH,
+                    ReasonKind.UPSTREAM,
+                )
+                or reason.why is ReasonKind.IMPLEMENTATION_MERGED
                 or (reason.taken and reason.taken.stage in (Stage.STUCK, Stage.MERGED))
             ):
                 audience = self.plan.audience
-                return str(reason_words(reason, audience.short, self.plan.language, audience.words))
+                return str(
+                    render_reason(reason, audience.short, self.plan.language, audience.words)
+                )
         return ""

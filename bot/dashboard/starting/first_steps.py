@@ -11,7 +11,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.plans import ENTRIES
 from bot.vocabulary import IssueId
-from bot.work.plan import progress
+from bot.work.plan import compute_progress
 from bot.work.reasons import Status
 from bot.work.status import Work, is_workable
 
@@ -24,14 +24,18 @@ def find_first_steps(viewer: Viewer) -> Data:
     work = viewer.audience.work
     state = work.state
     plans = _sort_newest_first(work.masters, work)
-    has_begun = AGENT_RUNS.of(state) or CLAIMS.of(state) or any(map(work.work_of, work.masters))
+    has_begun = (
+        AGENT_RUNS.of(state) or CLAIMS.of(state) or any(map(work.find_work_items, work.masters))
+    )
     checklists = [*islice(_find_checklists(work), OFFERED)]
     steps: Data = {"is_new": not has_begun, "checklists": checklists, "plans": [], "issues": []}
     if has_begun:
         return steps
-    unsplit = (plan for plan in plans if progress(plan, work).ended(None))
-    others = (issue.id for issue in work.all_open if issue.id not in checklists)
-    ready = (item for item in _sort_newest_first(others, work) if work.status(item) is Status.READY)
+    unsplit = (plan for plan in plans if compute_progress(plan, work).list_pieces_with_status(None))
+    others = (issue.id for issue in work.all_open_items if issue.id not in checklists)
+    ready = (
+        item for item in _sort_newest_first(others, work) if work.get_status(item) is Status.READY
+    )
     return steps | {"plans": [*islice(unsplit, OFFERED)], "issues": [*islice(ready, OFFERED)]}
 
 
@@ -58,7 +62,7 @@ async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[Data]:
     return [
         {
             "item": viewer.item(item),
-            "open_entries": len(progress(item, work).ended(None)),
+            "open_entries": len(compute_progress(item, work).list_pieces_with_status(None)),
             "buttons": await offer_buttons(viewer, item, has_work_to_run=False),
         }
         for item in items
@@ -70,8 +74,12 @@ def _find_checklists(work: Work) -> Iterator[IssueId]:
     """Find the open issues that list work, and are neither a plan nor a part of one."""
     listed = (item for item, entries in ENTRIES.of(work.state).items() if not entries.by_bot)
     for item in _sort_newest_first(listed, work):
-        is_apart = item not in work.masters and not work.wholes(item)
-        if is_apart and len(progress(item, work).ended(None)) >= FEWEST_OPEN_ENTRIES:
+        is_apart = item not in work.masters and not work.find_containing_items(item)
+        if (
+            is_apart
+            and len(compute_progress(item, work).list_pieces_with_status(None))
+            >= FEWEST_OPEN_ENTRIES
+        ):
             yield item
 
 

@@ -22,7 +22,7 @@ def list_issues_to_request(item: IssueId, work: Work) -> list[IssueId]:
     return [
         issue
         for issue in list_issues_to_run(item, work)
-        if work.status(issue) in (Status.READY, Status.BLOCKED)
+        if work.get_status(issue) in (Status.READY, Status.BLOCKED)
         and not is_requested(issue, "", work.state)
     ]
 

@@ -17,8 +17,8 @@ from bot.state.feature_tables.holds import excess_releases, open_question
 from bot.state.feature_tables.repairs import causes, failures, is_given_up, repair_of
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
 from bot.work.endings import is_dropped
-from bot.work.order import is_backlog
-from bot.work.plan import can_be_closed, progress
+from bot.work.order import is_in_backlog
+from bot.work.plan import can_be_closed, compute_progress
 from bot.work.reasons import Status
 
 GRACE = 3 * DAY
@@ -91,7 +91,7 @@ def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:
 
 def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
     """One signal for each group of items that wait for one another, as blockers or as parts."""
-    steps = cache(work.model.awaited)
+    steps = cache(work.model.list_awaited_items)
     for group in components(filter(steps, items), steps, {}):
         if len(group) == 1 or not any(one in items for one in group):
             continue
@@ -102,7 +102,7 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
         assert path is not None, "all members reach one another"
         links = [work.link(one, other) for one, other in pairwise(path)]
         since = max(work.state.links[link].since for link in links)
-        of_parts = all(other in work.model.parts(one) for one, other in pairwise(path))
+        of_parts = all(other in work.model.find_parts(one) for one, other in pairwise(path))
         others = (path[::-1] if of_parts else path)[1:-1]
         yield Signal(
             rule=Concern.CIRCLE,
@@ -117,7 +117,7 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
 def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
     if work.audience.open(parent):
         return None
-    links = work.model.parts(parent)
+    links = work.model.find_parts(parent)
     if not (parts := sorted(filter(work.audience.open, links))):
         return None
     linked = min(work.state.links[links[one]].since for one in parts)
@@ -134,7 +134,7 @@ def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
 
 def dropped(item: IssueId, work: OpenWork) -> Signal | None:
     """The signal for a dropped dependency. Only the item that states it gets one, not the parts that inherit it."""
-    own = (one.item for one in work.model.blockers(item) if one.of == item)
+    own = (one.item for one in work.model.find_blockers(item) if one.of == item)
     if not (gone := tuple(one for one in own if is_dropped(one, work.state))):
         return None
     since = min(max(work.since(one), work.linked(item, one)) for one in gone)
@@ -153,11 +153,13 @@ def closable(master: IssueId, work: OpenWork) -> Signal | None:
     if not can_be_closed(master, work.model):
         return None
     since = max(map(work.since, (master, *work.of_master(master))))
-    return Signal(Concern.CLOSABLE, master, since, (), (progress(master, work.model).total,))
+    return Signal(
+        Concern.CLOSABLE, master, since, (), (compute_progress(master, work.model).total,)
+    )
 
 
 def _is_held(item: IssueId, work: OpenWork) -> bool:
-    return work.model.status(item) is Status.ON_HOLD
+    return work.model.get_status(item) is Status.ON_HOLD
 
 
 def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
@@ -202,7 +204,7 @@ def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
 
 
 def unapproved(item: IssueId, work: OpenWork) -> Signal | None:
-    if not awaits_approval(item, work.state) or not is_backlog(item, work.model):
+    if not awaits_approval(item, work.state) or not is_in_backlog(item, work.model):
         return None
     if work.has_worker(item) or _is_held(item, work):
         return None
@@ -213,7 +215,7 @@ def unapproved(item: IssueId, work: OpenWork) -> Signal | None:
 
 def unowned(item: IssueId, work: OpenWork) -> Signal | None:
     around = work.around(item)
-    reasons = work.model.standing(item).reasons
+    reasons = work.model.explain_status(item).reasons
     if any(one.taken is None or one.taken.stage is not Stage.STUCK for one in reasons):
         return None
     waiting = around.dependents

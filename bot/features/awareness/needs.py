@@ -78,7 +78,7 @@ def find_needs(
         if stands_back(state):
             entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
         entries += _find_paused_profiles(work)
-        pulls = {item.id for item in work.model.all_open if item.is_open_pull}
+        pulls = {item.id for item in work.model.all_open_items if item.is_open_pull}
     else:
         pulls = {*within}
     for item in sorted(AGENT_RUNS.of(state)):

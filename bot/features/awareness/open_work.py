@@ -14,7 +14,7 @@ from bot.state.feature_tables.claims import CLAIMS, marked
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.endings import is_done
-from bot.work.plan import progress
+from bot.work.plan import compute_progress
 
 HABIT_DAYS = 365
 HABIT_ITEMS = 10
@@ -67,23 +67,23 @@ class OpenWork:
         if (known := self._around.get(item)) is None:
             model = self.model
             known_items = self.state.items
-            closers = [*filter(known_items.__contains__, model.near(item).solved_by)]
-            below = (one for one in (*model.work_of(item), *closers) if one in known_items)
-            needed = (one.item for one in model.dependencies(item))
+            closers = [*filter(known_items.__contains__, model.get_neighbours(item).solving_items)]
+            below = (one for one in (*model.find_work_items(item), *closers) if one in known_items)
+            needed = (one.item for one in model.find_direct_dependencies(item))
             known = self._around[item] = Neighbors(
-                blockers=tuple(one.item for one in model.blockers(item)),
-                dependents=tuple(model.dependents(item)),
+                blockers=tuple(one.item for one in model.find_blockers(item)),
+                dependents=tuple(model.list_blocked_items(item)),
                 ended=tuple(one for one in needed if is_done(one, self.state)),
-                parts=(*model.open_work(item), *filter(model.is_open, closers)),
+                parts=(*model.find_open_work(item), *filter(model.is_open, closers)),
                 closed_parts=tuple(one for one in below if not model.is_open(one)),
-                parents=tuple(filter(known_items.__contains__, model.parents(item))),
+                parents=tuple(filter(known_items.__contains__, model.find_parents(item))),
             )
         return known
 
     def of_master(self, master: IssueId) -> set[IssueId]:
         """The work of ``master`` as the roll-up counts it, open or not."""
         if master not in self._work:
-            self._work[master] = progress(master, self.model).items
+            self._work[master] = compute_progress(master, self.model).items
         return self._work[master]
 
     def awaited(self, item: IssueId) -> list[IssueId]:
@@ -130,10 +130,10 @@ class OpenWork:
     def link(self, item: IssueId, awaited: IssueId) -> Link:
         """The link because of which ``item`` waits, or waited, for ``awaited``."""
         model = self.model
-        needed = (*model.blockers(item), *model.dependencies(item))
+        needed = (*model.find_blockers(item), *model.find_direct_dependencies(item))
         links = {one.item: one.link for one in reversed(needed)}
-        below = {**model.near(item).solved_by, **model.work_of(item)}
-        same = (below[one] for one in model.stood_for(awaited) if one in below)
+        below = {**model.get_neighbours(item).solving_items, **model.find_work_items(item)}
+        same = (below[one] for one in model.list_item_and_duplicates(awaited) if one in below)
         return links.get(awaited) or next(same)
 
     def linked(self, item: IssueId, awaited: IssueId) -> Instant:

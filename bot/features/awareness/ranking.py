@@ -46,7 +46,7 @@ _IDLE = {
 def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
     """All signals that are not silenced, most urgent first. Reads every item: call it off the event loop."""
     work = OpenWork(audience, habits)
-    opened = [one for one in audience.work.all_open if one.id.repo in work.seen]
+    opened = [one for one in audience.work.all_open_items if one.id.repo in work.seen]
     items = {one.id for one in opened}
     planned = work.under(work.masters & items)
     linked = {one for one in items if one in audience.state.links_of}

@@ -28,7 +28,7 @@ def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
 
     def rank(pull: IssueId) -> tuple[object, ...]:
         known = state.items[pull]
-        closes = work.model.near(pull).closes
+        closes = work.model.get_neighbours(pull).closes
         unplanned = planned.isdisjoint((pull, *closes))
         return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
 
@@ -55,7 +55,7 @@ def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
     elif known.draft and not known.author.bot:
         return False
     sent_back = any(request.reviewer for request in open_requests(pull, state))
-    return not sent_back and work.model.status(pull) is not Status.ON_HOLD
+    return not sent_back and work.model.get_status(pull) is not Status.ON_HOLD
 
 
 def _waits_for_ci(pull: IssueId, state: State) -> bool:

@@ -9,7 +9,7 @@ from bot.state.feature_tables.repairs import pull_to_repair
 from bot.state.feature_tables.run_requests import is_requested, lacks_label
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, RepoId
-from bot.work.order import is_backlog
+from bot.work.order import is_in_backlog
 from bot.work.reasons import Status
 from bot.work.status import Work, is_workable
 
@@ -50,7 +50,7 @@ def _find_newest_sightings(work: Work, repos: Collection[RepoId]) -> dict[Fault,
         ended = [attempt for attempt in run.attempts[-2:] if attempt.ending]
         if not ended or ended[-1].ending not in NOT_STARTED or item.repo not in repos:
             continue
-        if not is_workable(item, work.state) or work.status(item) is Status.ON_HOLD:
+        if not is_workable(item, work.state) or work.get_status(item) is Status.ON_HOLD:
             continue
         attempt = ended[-1]
         fault = _find_fault(item, attempt, work.state)
@@ -92,12 +92,12 @@ def _find_base_sighting(profile: str, repo: RepoId, state: State) -> Sighting | 
 def _find_waiting_issue(profile: str, repo: RepoId, work: Work) -> IssueId | None:
     """Find the oldest issue of ``repo`` that ``profile`` could start or repair."""
     state = work.state
-    for item in sorted(known.id for known in work.all_open if known.id.repo == repo):
-        if not is_backlog(item, work):
+    for item in sorted(known.id for known in work.all_open_items if known.id.repo == repo):
+        if not is_in_backlog(item, work):
             continue
         if lacks_label(item, state) and not is_requested(item, profile, state):
             continue
-        status = work.status(item)
+        status = work.get_status(item)
         if status is Status.READY or (status is Status.IN_REVIEW and pull_to_repair(item, state)):
             return item
     return None

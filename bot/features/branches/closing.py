@@ -37,10 +37,10 @@ from bot.state.visibility import may_know
 from bot.text.links import in_pull_request
 from bot.text.templates import Texts
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
-from bot.work.closing import closer_by_words
+from bot.work.closing import determine_closer_without_keyword
 from bot.work.endings import is_done
-from bot.work.grounds import grounds
-from bot.work.status import for_readers, is_workable
+from bot.work.grounds import find_status_inputs
+from bot.work.status import build_work_for_readers, is_workable
 
 TEXTS = Texts(__file__)
 MOST = 50
@@ -91,11 +91,15 @@ def _stated_closings(
 ) -> Iterator[tuple[IssueId, IssueId]]:
     seen = situation.observed.details.get(ClosableSeen)
     if seen is not None and isinstance(inbound, ItemWritten):
-        work = for_readers(state, None)
+        work = build_work_for_readers(state, None)
         for issue in seen.issues:
             record = state.links.get(Link(inbound.item.id, Relation.CLOSES, issue))
             unlinked = record is not None and not record.stands
-            if issue in state.items and not unlinked and closer_by_words(issue, work).closes:
+            if (
+                issue in state.items
+                and not unlinked
+                and determine_closer_without_keyword(issue, work).closes_issue
+            ):
                 yield issue, inbound.item.id
 
 
@@ -174,7 +178,9 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         repo: reader.read_permission(one, by.id) for repo, one in zip(repos, outcomes, strict=True)
     }
     issues = [one for one in issues if rights[one.repo].covers(Permission.TRIAGE)]
-    asked.wanted.update(item_key(one) for issue in issues for one in grounds(issue, state))
+    asked.wanted.update(
+        item_key(one) for issue in issues for one in find_status_inputs(issue, state)
+    )
     return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
 
 

@@ -22,7 +22,7 @@ from bot.state.feature_tables.waivers import WAIVED
 from bot.state.model import State
 from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
-from bot.work.grounds import merge_grounds
+from bot.work.grounds import find_merge_inputs
 
 RIGHT = Permission.WRITE
 """The right to waive: the same that GitHub requires to merge."""
@@ -84,7 +84,7 @@ def waived(
 
 def reads(item: IssueId, state: State) -> Iterator[str]:
     """The keys that :func:`waived` reads besides that of ``item``."""
-    return map(keys.item_key, merge_grounds(item, state))
+    return map(keys.item_key, find_merge_inputs(item, state))
 
 
 def withdrawn(item: IssueId, by: Provenance, known: State) -> tuple[WaiverWithdrawn, ...]:

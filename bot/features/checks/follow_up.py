@@ -21,7 +21,7 @@ from bot.state.cycles import find_cycles, onward
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, Relation, RepoId
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 PREFIX = "check"
 """The prefix of the causes that this worker proposes. They lead to no further ones."""
@@ -59,10 +59,13 @@ def _further(decided: Decided, state: State) -> Iterator[Inbound]:
 
 def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
     """For a re-run: read the texts of ``item`` again, and fetch the dependencies that may send no webhook."""
-    work = for_readers(state, item.repo)
-    origins = {*texts_of(item, state), *(found.origin for found in work.unresolved_to_merge(item))}
+    work = build_work_for_readers(state, item.repo)
+    origins = {
+        *texts_of(item, state),
+        *(found.origin for found in work.list_unresolved_merge_references(item)),
+    }
     yield from filter(None, (text_at(origin, state) for origin in sorted(origins)))
-    needed = {one.item for one, _ in work.to_merge(item)}
+    needed = {one.item for one, _ in work.find_merge_dependencies(item)}
     yield from (
         LookDue(one)
         for one in sorted(needed)

@@ -21,9 +21,9 @@ from bot.state.model import State
 from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
-from bot.work.graph import own_proofs, reached
-from bot.work.grounds import merge_grounds
-from bot.work.status import Work, for_readers
+from bot.work.graph import find_reachable, list_proofs_from_source
+from bot.work.grounds import find_merge_inputs
+from bot.work.status import Work, build_work_for_readers
 
 WAIVING = Permission.WRITE
 """The right that ``/ecos waive`` needs."""
@@ -73,33 +73,39 @@ def _select_gated(items: Iterable[IssueId], where: RepoId, state: State) -> list
 def _waiting(link: Link, state: State) -> Iterator[IssueId]:
     """The items that wait because of ``link``, their parts, and the pull requests that close these."""
     record = state.links.get(link)
-    if record is None or not (record.confirmed or own_proofs(link, state)):
+    if record is None or not (record.confirmed or list_proofs_from_source(link, state)):
         return
-    work = for_readers(state, None)
+    work = build_work_for_readers(state, None)
     for start in _waiters(link, work):
-        for item in (start, *reached(start, work.heirs)):
-            yield from (item, *work.near(item).closed_by)
+        for item in (start, *find_reachable(start, work.list_inheriting_parts)):
+            yield from (item, *work.get_neighbours(item).closed_by)
 
 
 def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
     """The items to which ``link`` gives a dependency, or passes one on."""
 
     def needs_any(item: IssueId) -> bool:
-        return any(map(work.needs, (item, *work.ancestors(item)))) or any(work.references(item))
+        return any(map(work.find_stated_dependencies, (item, *work.find_ancestors(item)))) or any(
+            work.find_blocker_references(item)
+        )
 
     inherits = link.relation is Relation.CLOSES or (
-        link.relation is Relation.DUPLICATES and work.original(link.source) != link.source
+        link.relation is Relation.DUPLICATES and work.resolve_duplicate(link.source) != link.source
     )
     if (inherits and needs_any(link.target)) or link.relation is Relation.DEPENDS_ON:
         yield link.source
     for one, other in permutations((link.source, link.target)):
-        if work.parts(one).get(other) == link and (
-            needs_any(one) or work.needs(other) or any(work.references(other))
+        if work.find_parts(one).get(other) == link and (
+            needs_any(one)
+            or work.find_stated_dependencies(other)
+            or any(work.find_blocker_references(other))
         ):
             yield other
-        if work.near(one).named.get(other) == link:
+        if work.get_neighbours(one).named.get(other) == link:
             yield from (
-                item for item in work.needed_by(other) if work.needs(item).get(other) == link
+                item
+                for item in work.find_stated_dependents(other)
+                if work.find_stated_dependencies(item).get(other) == link
             )
 
 
@@ -109,12 +115,12 @@ def keys_for(
     """The keys that a decision reads if it may remove ``links``, or give ``regrouped`` another role."""
     if below := _find_held_below(regrouped, where, state):
         for start in (*regrouped, *below):
-            yield from map(keys.item_key, merge_grounds(start, state))
+            yield from map(keys.item_key, find_merge_inputs(start, state))
     for link in links:
         pulls = held(link, where, state)
         if not pulls:
             continue
-        inputs = (item for pull in pulls for item in merge_grounds(pull, state))
+        inputs = (item for pull in pulls for item in find_merge_inputs(pull, state))
         for item in (link.source, link.target, *inputs):
             yield keys.item_key(item)
 

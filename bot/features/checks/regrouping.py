@@ -13,8 +13,8 @@ from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
-from bot.work.graph import reached
-from bot.work.status import for_readers
+from bot.work.graph import find_reachable
+from bot.work.status import build_work_for_readers
 
 
 @kind("gate-kept")
@@ -28,13 +28,19 @@ class GateKept(Message):
 
 def find_items_below(regrouped: Iterable[IssueId], state: State) -> Iterator[IssueId]:
     """Yield the items whose blockers may depend on the role of ``regrouped``, and the pull requests that close them."""
-    work = for_readers(state, None)
+    work = build_work_for_readers(state, None)
     starts = set[IssueId]()
     for item in regrouped:
-        for member in (item, *work.near(item).named, *reached(item, work.heirs)):
+        for member in (
+            item,
+            *work.get_neighbours(item).named,
+            *find_reachable(item, work.list_inheriting_parts),
+        ):
             starts.add(member)
-            starts.update(*map(work.needed_by, work.stood_for(member)))
-    for item in sorted(starts.union(*(reached(start, work.heirs) for start in starts))):
+            starts.update(*map(work.find_stated_dependents, work.list_item_and_duplicates(member)))
+    for item in sorted(
+        starts.union(*(find_reachable(start, work.list_inheriting_parts) for start in starts))
+    ):
         yield item
         yield from (
             link.source for link in state.links_at(item) if link.relation is Relation.CLOSES
@@ -43,9 +49,13 @@ def find_items_below(regrouped: Iterable[IssueId], state: State) -> Iterator[Iss
 
 def collect_holds(pull: IssueId, state: State) -> set[object]:
     """Collect what keeps ``pull`` from merging: the items as they are named, and the unresolved words."""
-    work = for_readers(state, pull.repo)
-    items = {needed.named for needed, _ in work.to_merge(pull) if work.holds_up(pull, needed)}
-    return {*items, *(reference.words for reference in work.unresolved_to_merge(pull))}
+    work = build_work_for_readers(state, pull.repo)
+    items = {
+        needed.named
+        for needed, _ in work.find_merge_dependencies(pull)
+        if work.is_blocked_by(pull, needed)
+    }
+    return {*items, *(reference.words for reference in work.list_unresolved_merge_references(pull))}
 
 
 def _render_refusal(message: GateKept, audience: Audience) -> str:

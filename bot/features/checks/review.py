@@ -17,9 +17,9 @@ from bot.state.feature_tables.runs import Blame, blame_failure, head_runs
 from bot.state.model import State
 from bot.text.markdown.strip import without_markup
 from bot.vocabulary import IssueId, Language, TextId
-from bot.work.plan import contained, list_open_tasks, progress
-from bot.work.reasons import TAKEN
-from bot.work.texts import reason_words
+from bot.work.plan import compute_progress, find_contained_work, list_open_tasks
+from bot.work.reasons import TAKEN_STATUSES
+from bot.work.texts import render_reason
 
 Json = dict[str, Any]
 
@@ -34,13 +34,13 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
     work = audience.work
     missing = [
         item
-        for item in contained(plan, work)
-        if work.is_open(item) and item not in brought and not work.open_work(item)
+        for item in find_contained_work(plan, work)
+        if work.is_open(item) and item not in brought and not work.find_open_work(item)
     ]
     return {
         "item": audience.describe(plan),
-        "done": progress(plan, work).done,
-        "total": progress(plan, work).total,
+        "done": compute_progress(plan, work).done,
+        "total": compute_progress(plan, work).total,
         "pull_requests": pulls,
         "missing": [_describe_missing(issue, audience, language) for issue in missing],
         "lines_without_issue": [
@@ -112,7 +112,7 @@ def _describe_failure(run: RunSnapshot, pull: IssueId, audience: Audience) -> Js
 
 
 def _describe_wait(wait: Dependency, audience: Audience) -> Json:
-    closers = sorted(audience.work.near(wait.item).closed_by)
+    closers = sorted(audience.work.get_neighbours(wait.item).closed_by)
     return {
         "item": audience.describe(wait.item),
         "closed_by": [audience.describe(pull)["name"] for pull in closers if audience.open(pull)],
@@ -122,7 +122,7 @@ def _describe_wait(wait: Dependency, audience: Audience) -> Json:
 
 def _list_issues(pull: IssueId, audience: Audience) -> list[IssueId]:
     """List the issues that ``pull`` closes or implements, as far as the readers know them."""
-    near = audience.work.near(pull)
+    near = audience.work.get_neighbours(pull)
     return [
         issue
         for issue in sorted({*near.closes, *near.implements})
@@ -134,7 +134,7 @@ def _describe_issue(issue: IssueId, pull: IssueId, audience: Audience) -> Json:
     deliveries = DELIVERIES.of(audience.state).get(issue, ())
     return {
         "item": audience.describe(issue),
-        "criteria": audience.tasks(issue, progress(issue, audience.work).criteria),
+        "criteria": audience.tasks(issue, compute_progress(issue, audience.work).criteria),
         "deliveries": [
             _describe_delivery(delivery, audience)
             for delivery in deliveries
@@ -154,15 +154,15 @@ def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
 
 
 def _describe_missing(issue: IssueId, audience: Audience, language: Language) -> Json:
-    standing = audience.work.standing(issue)
-    reasons = (reason_words(reason, audience.short, language) for reason in standing.reasons)
+    standing = audience.work.explain_status(issue)
+    reasons = (render_reason(reason, audience.short, language) for reason in standing.reasons)
     run = AGENT_RUNS.of(audience.state).get(issue)
     is_unread = bool(run and run.pull and run.pull not in audience.state.items)
     return {
         "item": audience.describe(issue),
         "status": standing.status.value,
         "reasons": [without_markup(reason) for reason in reasons],
-        "has_unread_pull": is_unread and standing.status in TAKEN,
+        "has_unread_pull": is_unread and standing.status in TAKEN_STATUSES,
     }
 
 

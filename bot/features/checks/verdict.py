@@ -20,8 +20,8 @@ from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, IssueId
 from bot.work.closing import Closer
-from bot.work.endings import ending, is_dropped
-from bot.work.reasons import Why
+from bot.work.endings import get_end_reason, is_dropped
+from bot.work.reasons import ReasonKind
 
 TEXTS = Texts(__file__)
 AGAIN = "again"
@@ -184,9 +184,9 @@ def find_head(pull: IssueId, state: State) -> str:
 def state_words(one: Dependency, audience: Audience) -> str:
     """For templates: why it was dropped, else its state; empty if it is unknown."""
     if is_dropped(one.item, audience.state):
-        return str(ending(one.item, audience.state))
+        return str(get_end_reason(one.item, audience.state))
     if is_on_side_branch(one.item, audience.state):
-        return Why.SIDE_BRANCH.value
+        return ReasonKind.SIDE_BRANCH.value
     return one.state.value if one.state else ""
 
 

@@ -42,7 +42,7 @@ from bot.state.repo_settings import level_of
 from bot.state.visibility import may_know
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
-from bot.work.closing import closings
+from bot.work.closing import determine_issue_closers
 
 LOOK_AGAIN = Duration(5_000)
 
@@ -93,8 +93,10 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     if known is None or not known.is_open_pull or item.repo in audience.state.imports:
         return None
     work = audience.work
-    waits = any(work.to_merge(item)) or work.has_lost_to_merge(item)
-    if own is None and not (waits or work.unresolved_to_merge(item) or closings(item, work)):
+    waits = any(work.find_merge_dependencies(item)) or work.has_unreachable_merge_blocker(item)
+    if own is None and not (
+        waits or work.list_unresolved_merge_references(item) or determine_issue_closers(item, work)
+    ):
         return None
     run = wanted(Refresh(item, CHECK), audience)
     return None if run is None or (own and own.text == run.digest()) else SweepDue((item,))

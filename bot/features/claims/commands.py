@@ -36,8 +36,8 @@ from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.skills import label_digest
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
-from bot.work.grounds import grounds
-from bot.work.status import for_readers
+from bot.work.grounds import find_status_inputs
+from bot.work.status import build_work_for_readers
 
 
 @dataclass(frozen=True, slots=True)
@@ -184,7 +184,9 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     if isinstance(done, WorkRefused):
         return Answer(done)
     state = situation.after(done).known if call.verb is Verb.CLAIM and not by.agent else state
-    work = for_readers(state, speaker.repository.id if speaker.repository else None, situation.now)
+    work = build_work_for_readers(
+        state, speaker.repository.id if speaker.repository else None, situation.now
+    )
     if refused := forbidden(call, work):
         return Answer(refused)
     if call.verb is Verb.CLAIM and (barrier := _barrier(call, situation)):
@@ -204,7 +206,7 @@ def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
 def _reads(command: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
     home = state.repositories.get(here.repo) if here else None
     item = item_named(command.target, here, home.snapshot, state) if here and home else None
-    return map(item_key, grounds(item, state) if item else ())
+    return map(item_key, find_status_inputs(item, state) if item else ())
 
 
 def _elsewhere(

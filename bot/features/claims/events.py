@@ -9,7 +9,7 @@ from bot.record.fact import Fact
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.feature_tables.claims import CLAIMS, Stage
-from bot.work.events import work_step
+from bot.work.events import compute_work_transition
 
 CHANGED = "claim.changed"
 COMMENTED = "claim.commented"
@@ -25,9 +25,9 @@ def _changes(step: Transition) -> Iterator[Change]:
     if isinstance(step.payload, Decided):
         for fact in step.payload.facts:
             yield from _of_fact(fact, step)
-    for path in work_step(step).blockings():
+    for path in compute_work_transition(step).find_blocking_changes():
         claim = CLAIMS.of(step.after).get(path.item)
-        unless = path.unless_all(same_blocker=True)
+        unless = path.compute_excluding_groups(same_blocker=True)
         if claim and unless is not None:
             holder = str(claim.holder)
             data: dict[str, Scalar] = {"holder": holder, "blocks": path.begins}

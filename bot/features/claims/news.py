@@ -9,8 +9,8 @@ from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.feature_tables.approvals import approval_of
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import IssueId
-from bot.work.changes import touched
-from bot.work.events import work_step
+from bot.work.changes import find_touched_items
+from bot.work.events import compute_work_transition
 
 READY = "ready"
 EDITED = "claim.edited"
@@ -20,9 +20,13 @@ OVERLAP = "claim.overlap"
 def _ready(step: Transition) -> Iterator[Change]:
     """What an import brings is not new, and its links may still be unread."""
     admitted = _admitted(step)
-    openings = [opening for opening in work_step(step).openings() if opening.item not in admitted]
+    openings = [
+        opening
+        for opening in compute_work_transition(step).find_newly_ready_items()
+        if opening.item not in admitted
+    ]
     for item in admitted:
-        openings += work_step(step).announce_ready(item)
+        openings += compute_work_transition(step).announce_ready(item)
     for opening in openings:
         if opening.item.repo not in step.before.imports:
             yield Change(
@@ -43,7 +47,7 @@ def _admitted(step: Transition) -> list[IssueId]:
         return []
     return sorted(
         item
-        for item in {*touched(before, step.payload)}
+        for item in {*find_touched_items(before, step.payload)}
         if item in before.items and item in after.items and not policy_barrier(item, after)
         if policy_barrier(item, before)
         or (rules.skip_unreadable and approval_of(item, after) and not approval_of(item, before))
@@ -54,7 +58,9 @@ def _edited(step: Transition) -> Iterator[Change]:
     claims = CLAIMS.of(step.after)
     if not claims or step.before.items is step.after.items:
         return
-    for item in sorted({item for item in touched(step.before, step.payload) if item in claims}):
+    for item in sorted(
+        {item for item in find_touched_items(step.before, step.payload) if item in claims}
+    ):
         old = step.before.items.get(item)
         new = step.after.items.get(item)
         if old and new and (old.title, old.body) != (new.title, new.body):

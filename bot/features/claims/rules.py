@@ -54,8 +54,8 @@ from bot.vocabulary import (
     Relation,
     TextId,
 )
-from bot.work.reasons import Reason as WorkReason
-from bot.work.reasons import Status, Why
+from bot.work.reasons import ReasonKind, Status
+from bot.work.reasons import StatusReason as WorkReason
 from bot.work.status import Work, is_workable
 
 FOR_AGENTS = HOUR
@@ -103,7 +103,11 @@ def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkR
     claim = CLAIMS.of(work.state).get(call.item)
     if call.verb is Verb.DONE:
         closes = claim is not None and claim.pull is None and call.pull is None
-        unfinished = closes and deciding_pull(item, work.state) is None and work.obstacles(item)
+        unfinished = (
+            closes
+            and deciding_pull(item, work.state) is None
+            and work.find_reasons_against_closing(item)
+        )
         return WorkRefused(item, Reason.UNFINISHED) if unfinished else None
     is_agents_claim = call.verb is Verb.CLAIM and not _is_person(call)
     if (
@@ -115,9 +119,11 @@ def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkR
         return WorkRefused(item, Reason.NOT_READY)
     in_review = call.pull or (call.token and deciding_pull(item, work.state))
     wanted = Status.IN_REVIEW if in_review else Status.READY
-    if call.verb is not Verb.CLAIM or _is_person(call) or work.status(item) is wanted:
+    if call.verb is not Verb.CLAIM or _is_person(call) or work.get_status(item) is wanted:
         return None
-    return WorkRefused(item, Reason.BLOCKED if work.obstacles(item) else Reason.NOT_READY)
+    return WorkRefused(
+        item, Reason.BLOCKED if work.find_reasons_against_closing(item) else Reason.NOT_READY
+    )
 
 
 def _builds_on_unmerged(pull: IssueId, state: State) -> bool:
@@ -129,8 +135,8 @@ def hindrances(item: IssueId, work: Work) -> list[WorkReason]:
     """The reasons why ``item`` is not ready, other than being taken."""
     return [
         one
-        for one in work.standing(item).reasons
-        if one.taken is None and one.why is not Why.MASTER
+        for one in work.explain_status(item).reasons
+        if one.taken is None and one.why is not ReasonKind.MASTER
     ]
 
 

@@ -29,19 +29,26 @@ from bot.orchestrator.say.wording import day, minute
 from bot.state.model import State
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
-from bot.work.order import COUNTED, Ranked, Selection, Sorted, open_items, sort_out
+from bot.work.order import (
+    MAX_COUNTED_DEPENDENTS,
+    ItemFilter,
+    ItemsByStatus,
+    RankedItem,
+    find_open_items,
+    group_by_status,
+)
 from bot.work.status import Work
-from bot.work.texts import Name, reasons_words, taken_words
+from bot.work.texts import ItemNamer, render_reasons, render_taken
 
 TEXTS = Texts(__file__)
 ROWS = 10
 
 
-def why(one: Ranked, name: Name, language: Language = Language.ENGLISH) -> Markdown:
+def why(one: RankedItem, name: ItemNamer, language: Language = Language.ENGLISH) -> Markdown:
     """The reasons for an item's rank."""
     return TEXTS[language].why(
         frees=one.frees,
-        more=one.frees >= COUNTED,
+        more=one.frees >= MAX_COUNTED_DEPENDENTS,
         path=one.path,
         plan=name(one.plan) if one.plan else "",
         priority=one.priority,
@@ -50,24 +57,26 @@ def why(one: Ranked, name: Name, language: Language = Language.ENGLISH) -> Markd
 
 
 def refusal(
-    message: WorkRefused, work: Work, name: Name, language: Language = Language.ENGLISH
+    message: WorkRefused, work: Work, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
     explains = message.reason in (Reason.BLOCKED, Reason.NOT_READY, Reason.UNFINISHED)
     reasons = (
-        work.obstacles if message.reason is Reason.UNFINISHED else partial(hindrances, work=work)
+        work.find_reasons_against_closing
+        if message.reason is Reason.UNFINISHED
+        else partial(hindrances, work=work)
     )
     return TEXTS[language].refused(
         reason=message.reason.value,
         name=name(message.item),
-        status=taken_words(message.taken, language) if message.taken else "",
+        status=render_taken(message.taken, language) if message.taken else "",
         stage=message.taken.stage.value if message.taken else "",
-        reasons=reasons_words(reasons(message.item), name, language) if explains else "",
+        reasons=render_reasons(reasons(message.item), name, language) if explains else "",
         most=BUDGET if message.reason is Reason.BUDGET else MOST_NOTES,
     )
 
 
 def barred(
-    message: WorkBarred, state: State, name: Name, language: Language = Language.ENGLISH
+    message: WorkBarred, state: State, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
     return TEXTS[language].barred(name=name(message.item), why=_barrier(message, state, language))
 
@@ -89,21 +98,24 @@ def _barred(message: WorkBarred, audience: Audience) -> str:
     return barred(message, audience.state, audience.name, audience.language)
 
 
-def early(item: IssueId, work: Work, name: Name, language: Language = Language.ENGLISH) -> Markdown:
+def early(
+    item: IssueId, work: Work, name: ItemNamer, language: Language = Language.ENGLISH
+) -> Markdown:
     """For a person who claimed ``item`` although it is not ready."""
-    reasons = reasons_words(hindrances(item, work), name, language)
+    reasons = render_reasons(hindrances(item, work), name, language)
     return TEXTS[language].early(name=name(item), reasons=reasons)
 
 
-def _sorted(message: ReadyShown, audience: Audience) -> Sorted:
+def _sorted(message: ReadyShown, audience: Audience) -> ItemsByStatus:
     work = audience.work
-    wanted = Selection(None, message.labels, message.without)
-    return sort_out(
-        (one for one in open_items(work, message.plan) if wanted.has(one, work.state)), work
+    wanted = ItemFilter(None, message.labels, message.without)
+    return group_by_status(
+        (one for one in find_open_items(work, message.plan) if wanted.matches(one, work.state)),
+        work,
     )
 
 
-def _row(one: Ranked, audience: Audience) -> Markdown:
+def _row(one: RankedItem, audience: Audience) -> Markdown:
     name = audience.name(one.item) + audience.title(one.item)
     worker = offered_to(one.item, audience.state)
     offer = (TEXTS[audience.language].offered(worker=worker),) if worker else ()
@@ -117,7 +129,7 @@ def _ready_shown(message: ReadyShown, audience: Audience) -> str:
         found.ready, key=lambda one: offered_to(one.item, audience.state) != message.worker
     )
     rows = (f"{nth}. {_row(one, audience)}" for nth, one in enumerate(ready[:ROWS], 1))
-    head = say.ready(**found.counts())
+    head = say.ready(**found.count_by_status())
     if not ready:
         return head
     return "\n".join((head, "", *rows, "", say.take(first=str(audience.short(ready[0].item)))))

@@ -125,7 +125,11 @@ def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
 
 def _closing(task: Task, action: Close, audience: Audience) -> Task:
     known = taken(action.item, audience.state)
-    if known is None or known.stage is not Stage.DONE or audience.work.obstacles(action.item):
+    if (
+        known is None
+        or known.stage is not Stage.DONE
+        or audience.work.find_reasons_against_closing(action.item)
+    ):
         return task
     return replace(task, plan=closing_call(task))
 

@@ -17,8 +17,8 @@ from bot.text.outline import outline
 from bot.text.plain import borrowed
 from bot.text.section import without_sections
 from bot.vocabulary import IssueId, TextId
-from bot.work.endings import ending
-from bot.work.reasons import Why
+from bot.work.endings import get_end_reason
+from bot.work.reasons import ReasonKind
 
 WORK_LIMIT = 240
 """Items of work that one draft considers."""
@@ -61,7 +61,9 @@ def stamp(item: IssueId, target: IssueId, state: State) -> str:
         if target in (link.source, link.target) and state.links[link].confirmed
     )
     text = f"{known.state} {known.title} {sorted(ties)}"
-    return _digest(f"{text} not planned" if ending(item, state) is Why.NOT_PLANNED else text)
+    return _digest(
+        f"{text} not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else text
+    )
 
 
 def text_stamp(title: TextId | None, body: TextId | None) -> str:

@@ -18,7 +18,7 @@ from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.text.templates import Texts
 from bot.vocabulary import Index, Instant, IssueId, Relation
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 TEXTS = Texts(__file__)
 
@@ -58,7 +58,7 @@ def _added(item: IssueId, known: State) -> Iterator[Act]:
     if own is None or own.text is None or not blockers:
         return
     # An unresolved reference would keep the label; only a correction of its text ends that.
-    if not for_readers(known, item.repo).unresolved(item):
+    if not build_work_for_readers(known, item.repo).list_unresolved_references(item):
         yield Act(item, "label", own.at, blockers[-1])
 
 

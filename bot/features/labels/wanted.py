@@ -50,8 +50,10 @@ def _labelled(item: IssueId, audience: Audience) -> bool:
     """Whether ``item`` has a blocker, other than those for which a person undid the label."""
     work = audience.work
     links = audience.state.with_out_of_reach().links
-    blockers = (*work.blockers(item), *work.lost_blockers(item))
-    return any(links[one.link].labelled for one in blockers) or bool(work.unresolved(item))
+    blockers = (*work.find_blockers(item), *work.list_unreachable_blockers(item))
+    return any(links[one.link].labelled for one in blockers) or bool(
+        work.list_unresolved_references(item)
+    )
 
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
@@ -90,8 +92,8 @@ def preview(reach: Reach) -> Markdown | None:
         item
         for item in {*audience.state.links_of, *find_items_with_references(audience.state)}
         if audience.readable(item) and label_of(audience.state, item.repo) == label
-        if any(reach.shows(item, one.link) for one in audience.work.blockers(item))
-        or (reach.covers(item) and audience.work.unresolved(item))
+        if any(reach.shows(item, one.link) for one in audience.work.find_blockers(item))
+        or (reach.covers(item) and audience.work.list_unresolved_references(item))
     }
     if label is None:
         return None

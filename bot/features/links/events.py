@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.state.events import Change, EventSource, Transition, confirmed
-from bot.work.events import work_step
+from bot.work.events import compute_work_transition
 
 
 def _linked(step: Transition) -> Iterator[Change]:
@@ -15,8 +15,8 @@ def _linked(step: Transition) -> Iterator[Change]:
 
 
 def _blocked(step: Transition) -> Iterator[Change]:
-    for path in work_step(step).blockings():
-        if (unless := path.unless_all()) is not None:
+    for path in compute_work_transition(step).find_blocking_changes():
+        if (unless := path.compute_excluding_groups()) is not None:
             kind = "blocked" if path.begins else "free"
             yield Change(kind, path.item, path.blocker, also=path.repos, unless_all=unless)
 

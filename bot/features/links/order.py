@@ -17,8 +17,8 @@ from bot.state.fold.facts import Fold
 from bot.state.keys import item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
-from bot.work.grounds import grounds
-from bot.work.status import for_readers
+from bot.work.grounds import find_status_inputs
+from bot.work.status import build_work_for_readers
 
 
 @kind("order-overruled")
@@ -36,9 +36,10 @@ class OverrulingConfirmed(Message):
 
 def is_only_ordered(link: Link, speaker: Speaker, state: State) -> bool:
     """Whether the speaker sees a plan whose order alone makes the source of ``link`` wait for its target."""
-    work = for_readers(state, speaker.repository.id if speaker.repository else None)
+    work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None)
     return any(
-        needed.order and needed.item == link.target for needed in work.dependencies(link.source)
+        needed.order and needed.item == link.target
+        for needed in work.find_direct_dependencies(link.source)
     )
 
 
@@ -49,8 +50,8 @@ def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iter
         home = state.repositories.get(here.repo) if here else None
         found = name_lookup.look_up(mention, home.snapshot if home else None, state)
         later = found[1] if found else None
-    if later is not None and for_readers(state, None).predecessors(later):
-        yield from map(item_key, grounds(later, state))
+    if later is not None and build_work_for_readers(state, None).find_predecessors(later):
+        yield from map(item_key, find_status_inputs(later, state))
 
 
 def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Instant) -> None:

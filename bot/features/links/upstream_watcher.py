@@ -17,7 +17,7 @@ from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_
 from bot.state.imports import is_scan
 from bot.state.model import State
 from bot.vocabulary import HOUR, Instant, IssueId, IssueRef, Visibility
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 PREFIX = "look"
 
@@ -54,9 +54,9 @@ class Watcher(FeatureWorker):
 
 
 def _watched(state: State) -> list[IssueId]:
-    work = for_readers(state, None)
+    work = build_work_for_readers(state, None)
     aside = (one for one in BRANCHES.of(state) if is_on_side_branch(one, state))
-    awaited = (one for one in aside if any(map(work.is_open, work.needed_by(one))))
+    awaited = (one for one in aside if any(map(work.is_open, work.find_stated_dependents(one))))
     return sorted({*upstream.followed(state), *awaited})
 
 

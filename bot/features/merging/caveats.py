@@ -44,7 +44,7 @@ def list_missing_issues(
         Caveat(part, Concern.MISSING)
         for part in sorted(set(parts) - included)
         if audience.open(part) and not is_pull(part, audience)
-        if not audience.work.open_work(part)
+        if not audience.work.find_open_work(part)
     ]
 
 

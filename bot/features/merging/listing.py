@@ -15,7 +15,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import PinnedPull
 from bot.state.model import State
 from bot.vocabulary import FOREVER, Instant, IssueId, ItemState
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 
 
 class Omission(StrEnum):
@@ -106,7 +106,10 @@ def _list_awaited(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tu
     """List what ``pull`` needs after ``ahead``. The open pull requests of an issue stand for it."""
     awaited = set[IssueId]()
     for need in list_visible_needs(pull, ahead, audience):
-        closers = set(filter(audience.open, audience.work.near(need).closed_by)) - {pull, *ahead}
+        closers = set(filter(audience.open, audience.work.get_neighbours(need).closed_by)) - {
+            pull,
+            *ahead,
+        }
         awaited.update(closers or [need])
     return tuple(sorted(awaited))
 
@@ -127,4 +130,4 @@ def _find_parts(item: IssueId, audience: Audience, before: Instant) -> set[Issue
         ends = {end for link in newer for end in (link.source, link.target)}
         return [part for part in list_below(whole, audience.work) if part not in ends]
 
-    return {item} if is_pull(item, audience) else {item, *reached(item, list_older_parts)}
+    return {item} if is_pull(item, audience) else {item, *find_reachable(item, list_older_parts)}

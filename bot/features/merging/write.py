@@ -37,7 +37,7 @@ from bot.state.fold.receipts import Receipt
 from bot.state.model import State
 from bot.state.pending import Pending
 from bot.vocabulary import Duration, Index, Instant, IssueId
-from bot.work.closing import Closer, closings
+from bot.work.closing import Closer, determine_issue_closers
 
 STEP_LASTS = Duration(60_000)
 """A write is sent only so long after its step was judged. After a sleep or a restore, the watcher decides anew."""
@@ -134,8 +134,8 @@ def _write_squash_message(pull: IssueId, audience: Audience) -> str:
     members = list_members(pull, audience.state)
     issues = sorted(
         issue
-        for issue, by in closings(pull, audience.work).items()
-        if by is Closer.GITHUB or (by.closes and issue in members)
+        for issue, by in determine_issue_closers(pull, audience.work).items()
+        if by is Closer.GITHUB or (by.closes_issue and issue in members)
     )
     return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
 

@@ -21,7 +21,7 @@ from bot.state.model import Repository, State
 from bot.state.native import MIRRORED, NOT_NATIVE
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 _SETTLED = {MirrorEnd.MADE, MirrorEnd.THEIRS}
 
@@ -100,7 +100,9 @@ def _is_closed(link: Link, state: State) -> bool:
 def _waits_for_its_whole(link: Link, state: State) -> bool:
     if link.relation is not Relation.DEPENDS_ON:
         return False
-    return link.target in for_readers(state, link.source.repo).ancestors(link.source)
+    return link.target in build_work_for_readers(state, link.source.repo).find_ancestors(
+        link.source
+    )
 
 
 def worded(task: Task, action: Mirror, audience: Audience) -> Task:

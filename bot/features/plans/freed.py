@@ -59,7 +59,7 @@ def due(item: IssueId, audience: Audience) -> WaitSeen | None:
     if waits == waited:
         return None
     hidden = any(one not in state.items or not work.sees(one.repo) for one in waited)
-    free = wanted and not waits and not hidden and work.status(item) is not Status.ON_HOLD
+    free = wanted and not waits and not hidden and work.get_status(item) is not Status.ON_HOLD
     return WaitSeen(item, waits, free)
 
 
@@ -69,12 +69,24 @@ def _awaited(item: IssueId, work: Work) -> tuple[IssueId, ...]:
     The item itself stands for its unresolved references.
     """
     is_pull = work.state.items[item].is_open_pull
-    needed = (one for one, _ in work.to_merge(item)) if is_pull else work.blockers(item)
-    awaited = {dependency.item for dependency in needed if work.holds_up(item, dependency)}
-    references = work.unresolved_to_merge(item) if is_pull else work.unresolved(item)
+    needed = (
+        (one for one, _ in work.find_merge_dependencies(item))
+        if is_pull
+        else work.find_blockers(item)
+    )
+    awaited = {dependency.item for dependency in needed if work.is_blocked_by(item, dependency)}
+    references = (
+        work.list_unresolved_merge_references(item)
+        if is_pull
+        else work.list_unresolved_references(item)
+    )
     if not all(is_text_waived(item, reference.origin, work.state) for reference in references):
         awaited.add(item)
-    if work.has_lost_to_merge(item) if is_pull else work.lost_blockers(item):
+    if (
+        work.has_unreachable_merge_blocker(item)
+        if is_pull
+        else work.list_unreachable_blockers(item)
+    ):
         awaited.add(item)
     return tuple(sorted(awaited))
 

@@ -18,7 +18,7 @@ from bot.state.feature_tables.plans import ENTRIES, MATCHED, Matches
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, Relation
-from bot.work.changes import touched
+from bot.work.changes import find_touched_items
 
 
 @kind("parts-matched")
@@ -45,7 +45,7 @@ class PartMatcher(FeatureWorker):
     def decided(self, decided: Decided) -> None:
         state = self._context.state
         plans = ENTRIES.of(state)
-        touched_items = touched(state, decided) if plans else ()
+        touched_items = find_touched_items(state, decided) if plans else ()
         for item in touched_items:
             links = state.links_of.get(item, ())
             self._due.update(

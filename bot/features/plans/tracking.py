@@ -33,7 +33,7 @@ from bot.state.repo_settings import masters_in_files
 from bot.text.mentions import Mention
 from bot.text.templates import Texts
 from bot.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
-from bot.work.plan import progress
+from bot.work.plan import compute_progress
 
 TEXTS = Texts(__file__)
 RIGHT = Permission.TRIAGE
@@ -135,7 +135,7 @@ def _render(message: TrackingReply, audience: Audience) -> str:
         name=name,
         outcome=message.outcome.value,
         adopted=adopted,
-        idle=not progress(message.item, audience.work).pieces,
+        idle=not compute_progress(message.item, audience.work).pieces,
     )
 
 

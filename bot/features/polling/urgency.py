@@ -4,10 +4,10 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.run_requests import lacks_label
 from bot.state.model import State
 from bot.vocabulary import RepoId
-from bot.work.changes import list_sources
-from bot.work.order import open_items, sort_out
+from bot.work.changes import list_source_repositories
+from bot.work.order import find_open_items, group_by_status
 from bot.work.reasons import Status
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 
 def rank_repositories(state: State) -> dict[RepoId, int]:
@@ -16,14 +16,17 @@ def rank_repositories(state: State) -> dict[RepoId, int]:
     Those of an issue's plans and blockers follow its own at once, so that the best issue can start early.
     Blocked issues follow the ready ones: their blockers may have ended meanwhile.
     """
-    work = for_readers(state, None)
+    work = build_work_for_readers(state, None)
     claims = CLAIMS.of(state)
     running = sorted(claims, key=lambda item: (claims[item].until is None, item))
-    backlog = sort_out(open_items(work), work)
-    waiting = [*(rank.item for rank in backlog.ready), *sorted(backlog.having(Status.BLOCKED))]
+    backlog = group_by_status(find_open_items(work), work)
+    waiting = [
+        *(rank.item for rank in backlog.ready),
+        *sorted(backlog.list_with_status(Status.BLOCKED)),
+    ]
     waiting.sort(key=lambda item: lacks_label(item, state))
     ranks: dict[RepoId, int] = {}
     for item in (*running, *waiting):
-        for repo in list_sources(item, work):
+        for repo in list_source_repositories(item, work):
             ranks.setdefault(repo, len(ranks))
     return ranks

@@ -12,10 +12,10 @@ from bot.record.link import Link
 from bot.state.feature_tables.runs import failing, home
 from bot.state.places import MOST
 from bot.vocabulary import Instant, IssueId, Relation
-from bot.work.order import sort_out
-from bot.work.plan import list_open_tasks, progress, scope
-from bot.work.reasons import TAKEN, Status
-from bot.work.references import get_writing_time
+from bot.work.order import group_by_status
+from bot.work.plan import compute_progress, find_remaining_items, list_open_tasks
+from bot.work.reasons import TAKEN_STATUSES, Status
+from bot.work.references import get_text_edit_time
 
 Pieces = tuple[tuple[IssueId, ...], ...]
 """Pieces of work, each as the items that it stands for."""
@@ -40,13 +40,13 @@ class PlanSummary:
         self.item = item
         self._audience = audience
         work = audience.work
-        self.progress = progress(item, work)
+        self.progress = compute_progress(item, work)
         self.open_tasks = list_open_tasks(item, work)
-        by_status = sort_out(scope(item, work), work)
-        waits = [_wait(one, audience) for one in by_status.having(Status.BLOCKED)]
+        by_status = group_by_status(find_remaining_items(item, work), work)
+        waits = [_wait(one, audience) for one in by_status.list_with_status(Status.BLOCKED)]
         self.waits = tuple(sorted(waits, key=lambda wait: (wait.since, wait.item)))
-        self.in_progress = tuple(sorted(by_status.having(*TAKEN)))
-        self.on_hold = tuple(sorted(by_status.having(Status.ON_HOLD)))
+        self.in_progress = tuple(sorted(by_status.list_with_status(*TAKEN_STATUSES)))
+        self.on_hold = tuple(sorted(by_status.list_with_status(Status.ON_HOLD)))
         self.ready = tuple(one.item for one in by_status.ready)
         direct = Counter(blocker for wait in waits for blocker in wait.blockers)
         self.awaited = direct | Counter({one.item: one.frees for one in by_status.ready})
@@ -60,7 +60,9 @@ class PlanSummary:
         """Whether the lists show more than the plan's own open pieces: blockers, or the work of inner plans."""
         if any(tasks for plan, tasks in self.open_tasks.items() if plan != self.item):
             return True
-        return len(self.open) > sum(bool(one.items) for one in self.progress.ended(None))
+        return len(self.open) > sum(
+            bool(one.items) for one in self.progress.list_pieces_with_status(None)
+        )
 
     def counts(self) -> dict[str, int]:
         """``tasks``: the unticked entries that stand for no item, also those of inner plans."""
@@ -88,8 +90,8 @@ class PlanSummary:
         work = self._audience.work
         since = self._audience.since
         pieces = (
-            tuple(item for item in one.items if work.end(item) is end)
-            for one in self.progress.ended(end)
+            tuple(item for item in one.items if work.get_final_status(item) is end)
+            for one in self.progress.list_pieces_with_status(end)
             if one.items
         )
         return tuple(sorted(pieces, key=lambda items: (-max(map(since, items)), items)))
@@ -144,10 +146,10 @@ def _is_update(run: RunSnapshot, audience: Audience) -> bool:
 
 
 def _wait(item: IssueId, audience: Audience) -> Wait:
-    blockers = sorted(audience.work.blockers(item), key=lambda one: one.item)
+    blockers = sorted(audience.work.find_blockers(item), key=lambda one: one.item)
     links = audience.state.links
     times = [max(links[one.link].since, audience.since(one.item)) for one in blockers]
-    unresolved = audience.work.unresolved(item)
-    times += (get_writing_time(reference.origin, audience.state) for reference in unresolved)
+    unresolved = audience.work.list_unresolved_references(item)
+    times += (get_text_edit_time(reference.origin, audience.state) for reference in unresolved)
     since = min(times, default=Instant(0))  # none, if it waits for what is out of reach
     return Wait(item, tuple(one.item for one in blockers), max(since, audience.since(item)))

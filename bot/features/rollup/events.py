@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator
 from bot.state.events import Change, EventSource, Transition
 from bot.state.feature_tables.plans import ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
-from bot.work.events import work_step
-from bot.work.plan import Progress, find_tied_items, is_pull, progress
+from bot.work.events import compute_work_transition
+from bot.work.plan import PlanProgress, compute_progress, find_items_tied_to_pull, is_pull_request
 from bot.work.reasons import Status
 from bot.work.status import Work
 
@@ -16,7 +16,7 @@ PROGRESSED = "plan.progressed"
 
 def _progressed(step: Transition) -> Iterator[Change]:
     """One change for each repository whose numbers changed; a reader gets the first that it may see."""
-    found = work_step(step)
+    found = compute_work_transition(step)
     for item in _plans(found.items, found.after):
         before = _counts(item, found.before)
         sums = _counts(item, found.after)
@@ -31,8 +31,8 @@ def _progressed(step: Transition) -> Iterator[Change]:
 
 def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
     """The master issues among ``items``, and those in which a pull request may now solve another piece."""
-    pulls = (one for one in items if find_tied_items(one, work))
-    near = {*items}.union(*map(work.wholes, pulls))
+    pulls = (one for one in items if find_items_tied_to_pull(one, work))
+    near = {*items}.union(*map(work.find_containing_items, pulls))
     return sorted(one for one in near & work.masters if one in work.state.items) if near else []
 
 
@@ -42,13 +42,15 @@ def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
     A repository that is hidden now gets the difference that seeing it makes.
     """
     state = work.state
-    found = progress(plan, work)
-    known = {one.repo for one in work.consulted} & {*state.repositories}
+    found = compute_progress(plan, work)
+    known = {one.repo for one in work.consulted_items} & {*state.repositories}
     others = (state.repositories[one].snapshot for one in known - {plan.repo})
     hidden = {one.id for one in others if one.visibility is not Visibility.PUBLIC}
 
-    def counted(*more: RepoId) -> Progress:
-        return progress(plan, Work(state, (known - hidden).union(more, (plan.repo,)).__contains__))
+    def counted(*more: RepoId) -> PlanProgress:
+        return compute_progress(
+            plan, Work(state, (known - hidden).union(more, (plan.repo,)).__contains__)
+        )
 
     apart = not hidden or _is_apart(plan, work)
     common = found if apart else counted()
@@ -70,12 +72,14 @@ def _is_apart(plan: IssueId, work: Work) -> bool:
     if plan in ENTRIES.of(work.state):
         return False
     others = (
-        one for one in work.consulted if work.end(one) is Status.DROPPED or is_pull(one, work)
+        one
+        for one in work.consulted_items
+        if work.get_final_status(one) is Status.DROPPED or is_pull_request(one, work)
     )
     return all(
         other.repo == item.repo
         for item in others
-        for other in (*work.near(item).originals, *find_tied_items(item, work))
+        for other in (*work.get_neighbours(item).originals, *find_items_tied_to_pull(item, work))
     )
 
 

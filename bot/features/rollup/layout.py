@@ -22,9 +22,9 @@ from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.work.endings import is_dropped
-from bot.work.plan import is_work_done, list_loose_ends, progress
-from bot.work.reasons import STATUS_OF, Status, Why
-from bot.work.texts import reason_words, reasons_words, status_words, taken_words
+from bot.work.plan import compute_progress, is_work_done, list_unfinished_entries
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
+from bot.work.texts import render_reason, render_reasons, render_status, render_taken
 
 ROWS = 10
 """Rows of each list that are shown at once; the others are folded."""
@@ -105,7 +105,7 @@ def _head(shown: RollupData, audience: Audience, say: Macros, changed: Instant) 
 def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
     work = audience.work
     if is_work_done(item, work):
-        entries = list_loose_ends(item, work)
+        entries = list_unfinished_entries(item, work)
         if not entries:
             return say.closable()
         rows = (
@@ -117,9 +117,13 @@ def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
             for entry, words in zip(entries, audience.tasks(item, entries), strict=True)
         )
         return _listed(say.loose_ends(), rows, len(entries), say)
-    reasons = [one for one in work.standing(item).reasons if STATUS_OF[one.why] is Status.BLOCKED]
+    reasons = [
+        one
+        for one in work.explain_status(item).reasons
+        if STATUS_BY_REASON[one.why] is Status.BLOCKED
+    ]
     if reasons:
-        return say.blocked(reasons=reasons_words(reasons, audience.name, audience.language))
+        return say.blocked(reasons=render_reasons(reasons, audience.name, audience.language))
     return ""
 
 
@@ -181,7 +185,10 @@ def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
 
     paths = [
         path
-        for onward in (lambda item: (one.item for one in work.blockers(item)), work.parents)
+        for onward in (
+            lambda item: (one.item for one in work.find_blockers(item)),
+            work.find_parents,
+        )
         for path in find_cycles(inside, partial(_steps, onward, inside))
     ]
     rows = (f"- {names(path)}" for path in paths)
@@ -201,18 +208,18 @@ def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
     """The progress of an inner plan, and the reasons that the row does not show otherwise."""
     work = audience.work
     lines = list[Markdown]()
-    if work.work_of(item) or item in work.masters:
-        inner = progress(item, work)
+    if work.find_work_items(item) or item in work.masters:
+        inner = compute_progress(item, work)
         lines += [say.inner(done=inner.done, total=inner.total)] if inner.total else []
-    for one in work.standing(item).reasons:
+    for one in work.explain_status(item).reasons:
         if one.taken is not None:
-            lines += (taken_words(one.taken, audience.language), *map(audience.name, one.items))
-        elif one.why is Why.OPEN_PULL:
-            lines.append(status_words(Status.IN_REVIEW, audience.language))
-        elif one.why is Why.ORDER and one.plan:
+            lines += (render_taken(one.taken, audience.language), *map(audience.name, one.items))
+        elif one.why is ReasonKind.OPEN_PULL:
+            lines.append(render_status(Status.IN_REVIEW, audience.language))
+        elif one.why is ReasonKind.ORDER and one.plan:
             lines.append(say.by_order(plan=audience.name(one.plan)))
-        elif one.why not in (Why.WAITS, Why.WAITS_FOR_DROPPED, Why.OPEN_PARTS):
-            lines.append(reason_words(one, audience.name, audience.language))
+        elif one.why not in (ReasonKind.WAITS, ReasonKind.WAITS_FOR_DROPPED, ReasonKind.OPEN_PARTS):
+            lines.append(render_reason(one, audience.name, audience.language))
     return Markdown("").join(Markdown(" · ") + one for one in lines)
 
 
@@ -235,8 +242,8 @@ def _done(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
 
 def _dropped(shown: RollupData, audience: Audience) -> Iterator[str]:
     for items in shown.ended(Status.DROPPED):
-        reasons = audience.work.standing(items[0]).reasons
-        why = reasons_words(reasons, audience.name, audience.language)
+        reasons = audience.work.explain_status(items[0]).reasons
+        why = render_reasons(reasons, audience.name, audience.language)
         yield f"- {_piece(items, audience, TEXTS[audience.language])} · {why}"
 
 
@@ -288,7 +295,7 @@ def _graph(shown: RollupData, audience: Audience, say: Macros) -> str:
         drawn = drawn + 1
     if not nodes:
         return ""
-    needed = ((one, by.item) for one in nodes for by in audience.work.blockers(one))
+    needed = ((one, by.item) for one in nodes for by in audience.work.find_blockers(one))
     links = [Link(one, Relation.DEPENDS_ON, blocker) for one, blocker in needed]
     block = mermaid.drawing([*nodes], links, audience)
     left_out = len(shown.waits) - drawn

@@ -12,7 +12,7 @@ from bot.record.snapshots import ItemSnapshot
 from bot.text.hidden import without_hidden
 from bot.text.tfidf import BODY, Index, Terms, terms
 from bot.vocabulary import HOUR, IssueId, ItemKind
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 
 SHOWN = 5
 LIKELY = 0.17
@@ -87,7 +87,9 @@ class Search:
 
     def _above(self, item: IssueId) -> IssueId | None:
         """The nearest open master issue of whose work ``item`` is a part."""
-        wholes = reached(item, lambda one: sorted(self._audience.work.wholes(one)))
+        wholes = find_reachable(
+            item, lambda one: sorted(self._audience.work.find_containing_items(one))
+        )
         return next(filter(self._masters.__contains__, wholes), None)
 
     def _previous(self, item: ItemSnapshot) -> IssueId | None:

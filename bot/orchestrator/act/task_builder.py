@@ -27,7 +27,7 @@ from bot.state.feature_tables.silence import silent_until
 from bot.state.feature_tables.standing_back import is_left_to_rival
 from bot.state.pending import Pending, is_ahead
 from bot.vocabulary import HOUR, Instant, UserId
-from bot.work.changes import setting
+from bot.work.changes import get_global_inputs
 
 UPGRADE_PAUSE = 1_000
 """Milliseconds between two checks whether the upgrade of the log has ended, or a scan's rights are known."""
@@ -101,7 +101,7 @@ async def worded(task: Task, context: Context, inputs: Mapping[Message, object])
     if not (isinstance(task.action, Refresh) and context.is_slow(item)):
         return _worded(task, audience)
     rendered = await context.rendered(lambda words: _worded(task, replace(audience, words=words)))
-    if not all(map(is_, setting(state), setting(context.state))):
+    if not all(map(is_, get_global_inputs(state), get_global_inputs(context.state))):
         return None
     context.rendered_at[task.action] = context.now
     return rendered

@@ -10,7 +10,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.state.imports import is_scan
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, IssueRef, Relation
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 MOST = 200
 PER_TEXT = 20
@@ -30,7 +30,7 @@ def followed(state: State) -> Iterator[IssueId]:
     unserved = {
         repo for repo, repository in state.repositories.items() if repository.installation is None
     }
-    work = for_readers(state, None)
+    work = build_work_for_readers(state, None)
     if not unserved:
         return
     upstream_items = sorted(
@@ -38,10 +38,12 @@ def followed(state: State) -> Iterator[IssueId]:
     )
     for item in upstream_items:
         links = (
-            link for link in work.near(item).unconfirmed if link.relation is Relation.DEPENDS_ON
+            link
+            for link in work.get_neighbours(item).unconfirmed
+            if link.relation is Relation.DEPENDS_ON
         )
         dependents = (
-            *work.needed_by(item),
+            *work.find_stated_dependents(item),
             *(link.source for link in links if link.target == item),
         )
         if any(work.is_open(other) and other.repo not in unserved for other in dependents):

@@ -13,7 +13,7 @@ from bot.state.feature_tables.branches import based_on
 from bot.state.feature_tables.waivers import WAIVED, Waiver
 from bot.state.model import Proof
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
-from bot.work.closing import Closer, closings
+from bot.work.closing import Closer, determine_issue_closers
 from bot.work.references import is_text_waived
 from bot.work.status import Work
 
@@ -90,21 +90,21 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
     unread = (*unresolved(item, audience), *inherited)
     if audience.state.app is not None and not inherited and _has_lost(item, audience):
         unread += (Unresolved(Origin(item), 1, "", Cause.LOST),)
-    closers = closings(item, audience.work).items()
+    closers = determine_issue_closers(item, audience.work).items()
     stated = {one.item for one in needed}
     return Findings(
         item,
         open=tuple(one for one in left if one not in waived),
         waived=waived,
         done=tuple(one for one in needed if one.done),
-        needed_by=tuple(sorted(audience.work.needed_by(item))),
+        needed_by=tuple(sorted(audience.work.find_stated_dependents(item))),
         unread=unread,
         misread=tuple(
             one for one in unread if not one.inverse and not is_text_waived(item, one.origin, state)
         ),
         guessed=tuple(one for one in _guessed(item, audience) if one[0].target not in stated),
         based_on=tuple(one for one in based_on(item, state) if one not in stated),
-        left_open=tuple(one for one in closers if not one[1].closes),
+        left_open=tuple(one for one in closers if not one[1].closes_issue),
         closed=tuple(issue for issue, by in closers if by is Closer.ECOS),
         circle=_cycle(item, left, audience),
         waiver=waiver,
@@ -121,9 +121,9 @@ def needs(
 def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> Iterator[Dependency]:
     """The dependencies of the issues that ``item`` closes, then its own, which override them."""
     state = audience.state
-    for one, closes in audience.work.to_merge(item):
+    for one, closes in audience.work.find_merge_dependencies(item):
         record = state.links[one.link]
-        done = audience.work.is_met(item, one) or one.item in beside
+        done = audience.work.is_dependency_met(item, one) or one.item in beside
         yield Dependency(
             item=one.item,
             state=audience.state_of(one.item),
@@ -133,14 +133,16 @@ def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> I
             done=done,
             since=record.since,
             closes=closes,
-            waived=not done and not audience.work.holds_up(item, one),
+            waived=not done and not audience.work.is_blocked_by(item, one),
             either=record.is_alternative,
         )
 
 
 def _cycle(item: IssueId, left: list[Dependency], audience: Audience) -> Path | None:
     def onward(step: IssueId) -> Iterator[IssueId]:
-        return filter(audience.open, (one.item for one in audience.work.dependencies(step)))
+        return filter(
+            audience.open, (one.item for one in audience.work.find_direct_dependencies(step))
+        )
 
     for one in left:
         path = cycle_through(Link(item, Relation.DEPENDS_ON, one.item), onward)
@@ -167,7 +169,7 @@ def _has_lost(item: IssueId, audience: Audience) -> bool:
     This reveals nothing: GitHub answers alike for another owner's private and deleted repositories.
     """
     state = audience.state
-    if audience.work.has_lost_to_merge(item):
+    if audience.work.has_unreachable_merge_blocker(item):
         return True
     lost = {
         repo
@@ -179,7 +181,7 @@ def _has_lost(item: IssueId, audience: Audience) -> bool:
         return False
     work = Work(state, lambda repo: repo in lost or audience.may_name(repo), audience.now)
     return any(
-        one.item.repo in lost and not work.is_met(item, one)
-        for one, _ in work.to_merge(item)
+        one.item.repo in lost and not work.is_dependency_met(item, one)
+        for one, _ in work.find_merge_dependencies(item)
         if one.of != item or not state.links[one.link].live
     )

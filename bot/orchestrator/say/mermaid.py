@@ -67,7 +67,7 @@ def drawing(
         verb = TEXTS[audience.language].verb(relation=link.relation.value, inward=inward)
         label = f'|"{verb}"|' if verbs else ""
         lines.append(f"  {names[start]} -->{label} {names[end]}")
-    dropped = [_DROPPED] if Status.DROPPED in map(audience.work.status, nodes) else []
+    dropped = [_DROPPED] if Status.DROPPED in map(audience.work.get_status, nodes) else []
     return "\n".join(("```mermaid", *lines, _CLASSES, *dropped, "```"))
 
 
@@ -88,7 +88,7 @@ def edges(nodes: Iterable[IssueId], audience: Audience) -> Iterator[Link]:
 
 
 def _class(item: IssueId, audience: Audience) -> str:
-    return _CLASS_OF.get(audience.work.status(item), "open")
+    return _CLASS_OF.get(audience.work.get_status(item), "open")
 
 
 def _label(item: IssueId, audience: Audience) -> str:

@@ -13,7 +13,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Dependency, findings, needs
 from bot.state.cycles import Path, find_cycles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 from bot.work.status import Work
 
 CYCLES = 10
@@ -54,7 +54,7 @@ def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
     """
     work = audience.work
     onward = _later if is_pull(item, audience) else list_below
-    return order_of([item, *reached(item, partial(onward, work=work))], audience)
+    return order_of([item, *find_reachable(item, partial(onward, work=work))], audience)
 
 
 def order_of(
@@ -88,17 +88,17 @@ def is_pull(item: IssueId, audience: Audience) -> bool:
 
 def list_below(item: IssueId, work: Work) -> Iterator[IssueId]:
     """The work of ``item``, the pull requests that its entries cite, and those that close it."""
-    yield from (*work.work_of(item), *work.near(item).closed_by)
-    cited = (one for entry in work.entries(item) for one in entry.cites)
-    known = (work.state.items.get(one) for one in cited if one in work.near(item).named)
+    yield from (*work.find_work_items(item), *work.get_neighbours(item).closed_by)
+    cited = (one for entry in work.list_entries(item) for one in entry.cites)
+    known = (work.state.items.get(one) for one in cited if one in work.get_neighbours(item).named)
     yield from (one.id for one in known if one and one.is_open_pull)
 
 
 def _later(item: IssueId, work: Work) -> Iterator[IssueId]:
     """What waits for ``item``. A pull request also waits for what blocks the issues that it closes."""
-    yield from work.near(item).closes
-    for one in {*work.needed_by(item), *work.dependents(item)}:
-        yield from (one, *work.near(one).closed_by)
+    yield from work.get_neighbours(item).closes
+    for one in {*work.find_stated_dependents(item), *work.list_blocked_items(item)}:
+        yield from (one, *work.get_neighbours(one).closed_by)
 
 
 def _steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueId, Step]:
@@ -119,7 +119,7 @@ def _step(item: IssueId, audience: Audience) -> Step:
     work = audience.work
     waits = tuple(one for one in needs(item, audience) if not one.done and not one.waived)
     if not is_pull(item, audience):
-        closers = work.near(item).closed_by
+        closers = work.get_neighbours(item).closed_by
         return Step(item, waits, 0, tuple(one for one in closers if audience.open(one)))
     # a short name such as #12 means an item of the repository where it was written
     home = replace(audience, where=state.repositories[item.repo].snapshot)

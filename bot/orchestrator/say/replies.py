@@ -53,11 +53,11 @@ from bot.text.escape import quoted
 from bot.text.relations import canonical_words
 from bot.text.templates import Markdown
 from bot.vocabulary import DAY, IssueId, Language, Relation, Visibility
-from bot.work.endings import ending
-from bot.work.plan import progress
-from bot.work.reasons import Why
+from bot.work.endings import get_end_reason
+from bot.work.plan import compute_progress
+from bot.work.reasons import ReasonKind
 from bot.work.references import BlockerReference
-from bot.work.texts import describe_unfound_causes, reasons_words, status_words
+from bot.work.texts import describe_why_reference_is_unresolved, render_reasons, render_status
 
 BODY_LIMIT = 60_000
 """Code points of one comment; GitHub refuses more than 65,536 and the marker needs room."""
@@ -202,19 +202,19 @@ def _status(message: StatusShown, audience: Audience) -> str:
 
 def _standing(item: IssueId, audience: Audience) -> Markdown:
     """The status of ``item`` with its reasons, and the progress of its work."""
-    standing = audience.work.standing(item)
+    standing = audience.work.explain_status(item)
     language = audience.language
-    found = progress(item, audience.work)
+    found = compute_progress(item, audience.work)
     counted = found.items or item in audience.work.masters
     reasons = standing.reasons
     if not _may_quote_references(audience):
         reasons = tuple(
-            replace(reason, quotes=()) if reason.why is Why.UNRESOLVED else reason
+            replace(reason, quotes=()) if reason.why is ReasonKind.UNRESOLVED else reason
             for reason in reasons
         )
     return TEXTS[language].standing(
-        status=status_words(standing.status, language),
-        reasons=reasons_words(reasons, audience.name, language, audience.words),
+        status=render_status(standing.status, language),
+        reasons=render_reasons(reasons, audience.name, language, audience.words),
         done=found.done,
         total=found.total if counted else 0,
     )
@@ -232,14 +232,14 @@ def _row(item: IssueId, link: Link, audience: Audience) -> str:
     known = audience.state.items.get(other)
     say = TEXTS[audience.language]
     state = f" · {say.state(value=known.state.value)}" if known else ""
-    if ending(other, audience.state) is Why.UNMERGED:
+    if get_end_reason(other, audience.state) is ReasonKind.UNMERGED:
         state = f" · {say.unmerged()}"
     return f"- {phrase(item, link, audience)}{audience.title(other)}{state}"
 
 
 def _unfound(item: IssueId, audience: Audience) -> str:
     """The notice about stated dependencies of ``item`` that its own readers cannot find."""
-    if references := audience.work.unresolved(item):
+    if references := audience.work.list_unresolved_references(item):
         places = dict.fromkeys(
             _describe_place(reference, audience) for reference in references[:PARTLY]
         )
@@ -248,13 +248,13 @@ def _unfound(item: IssueId, audience: Audience) -> str:
     found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
     named = (one for one in found if one.words and one.cause is not Cause.LATE)
     count = sum(not one.inverse for one in named)
-    causes = describe_unfound_causes(audience.language)
+    causes = describe_why_reference_is_unresolved(audience.language)
     return TEXTS[audience.language].unfound(count=count, causes=causes) if count else ""
 
 
 def _list_unfound_entries(plan: IssueId, audience: Audience) -> str:
     """List the entries of ``plan`` whose item is missing or hidden. They have no link that could show them."""
-    entries = [entry for entry in audience.work.listing(plan).entries if entry.unresolved]
+    entries = [entry for entry in audience.work.get_listing(plan).entries if entry.unresolved]
     if not entries:
         return ""
     say = TEXTS[audience.language]
@@ -270,7 +270,7 @@ def _list_unfound_entries(plan: IssueId, audience: Audience) -> str:
     ]
     return say.unfound_entries(
         rows=map(Markdown, listed(rows, audience, PARTLY)),
-        causes=describe_unfound_causes(audience.language),
+        causes=describe_why_reference_is_unresolved(audience.language),
     )
 
 
@@ -333,8 +333,12 @@ def _why(message: WhyShown, audience: Audience) -> str:
 
 def _explain_order(item: IssueId, audience: Audience) -> str:
     """Quote the words by which a plan makes ``item`` wait. They are no link."""
-    reasons = [reason for reason in audience.work.standing(item).reasons if reason.why is Why.ORDER]
-    words = reasons_words(reasons, audience.name, audience.language, audience.words)
+    reasons = [
+        reason
+        for reason in audience.work.explain_status(item).reasons
+        if reason.why is ReasonKind.ORDER
+    ]
+    words = render_reasons(reasons, audience.name, audience.language, audience.words)
     return f"{audience.name(item)} {words}." if reasons else ""
 
 

@@ -92,7 +92,7 @@ def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
 
 def find_inherited(pull: IssueId, audience: Audience) -> Iterator[Unresolved]:
     """Yield the unresolved references that hold ``pull`` from the texts of other items, such as an issue it closes."""
-    for reference in audience.work.unresolved_to_merge(pull):
+    for reference in audience.work.list_unresolved_merge_references(pull):
         if reference.origin.item != pull:
             yield locate_reference(reference, audience)
 

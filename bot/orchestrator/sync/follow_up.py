@@ -22,9 +22,16 @@ from bot.record.payload import Decided, Received
 from bot.registry import Registry
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
-from bot.work.changes import affected, changed, setting, shape, shown, touched
+from bot.work.changes import (
+    compute_display_fingerprint,
+    compute_graph_fingerprint,
+    find_affected_items,
+    find_changed_items,
+    find_touched_items,
+    get_global_inputs,
+)
 from bot.work.references import find_items_with_references
-from bot.work.status import Work, for_readers
+from bot.work.status import Work, build_work_for_readers
 
 PREFIX = "follow-up"
 MANY = 100
@@ -70,7 +77,7 @@ class FollowUps(FeatureWorker):
         state = self._context.state
         if not (decided.facts or decided.actions) or decided.cause in state.waiting:
             return
-        items = dict.fromkeys(touched(state, decided), state.applied)
+        items = dict.fromkeys(find_touched_items(state, decided), state.applied)
         self._touched |= items
         if decided.cause.startswith(f"{PREFIX}:"):  # the item may have changed again meanwhile
             self._dirty |= items
@@ -104,18 +111,24 @@ class FollowUps(FeatureWorker):
         self._seen = state
         day = self._day
         self._day = now // DAY
-        if before is not None and (seeds := changed(items, before, state)):
-            work = for_readers(state, None, now)
-            earlier = for_readers(before, None, now)
-            reshaped = affected(seeds, partial(shape, work=earlier), work)
+        if before is not None and (seeds := find_changed_items(items, before, state)):
+            work = build_work_for_readers(state, None, now)
+            earlier = build_work_for_readers(before, None, now)
+            reshaped = find_affected_items(
+                seeds, partial(compute_graph_fingerprint, work=earlier), work
+            )
             found = {*reshaped}
             news = await self._news(reshaped, earlier, work)
-            found.update(one for item in [*found] for one in work.near(item).closed_by)
+            found.update(one for item in [*found] for one in work.get_neighbours(item).closed_by)
             found.update([one for one in work.masters if self._may_show(one, news)])
             since = max(index for item, index in items.items() if item in seeds)
             self._dirty |= dict.fromkeys(found, since)
-        if before is None or day != self._day or not all(map(is_, setting(before), setting(state))):
-            work = for_readers(state, None, now)
+        if (
+            before is None
+            or day != self._day
+            or not all(map(is_, get_global_inputs(before), get_global_inputs(state)))
+        ):
+            work = build_work_for_readers(state, None, now)
             self._consulted.clear()
             kept = (item for item, _ in state.own)
             stating = find_items_with_references(state)
@@ -129,7 +142,9 @@ class FollowUps(FeatureWorker):
         self._looking = True
         try:
             for one, differs in reshaped.items():
-                if differs or shown(one, earlier) != shown(one, work):
+                if differs or compute_display_fingerprint(
+                    one, earlier
+                ) != compute_display_fingerprint(one, work):
                     news.add(one)
                 if _has_many_links(one, work.state):
                     await self._context.scheduler.let_others_go()
@@ -189,7 +204,7 @@ class FollowUps(FeatureWorker):
         if is_master and skipped:
             self._consulted.pop(item, None)
         elif is_master:
-            self._consulted[item] = {item, *audience.work.consulted}
+            self._consulted[item] = {item, *audience.work.consulted_items}
 
     def _is_due(self, item: IssueId) -> bool:
         """False while an earlier refresh is pending: only its write shows whether it includes the change."""

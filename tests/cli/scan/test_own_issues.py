@@ -6,8 +6,8 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.vocabulary import Duration, RepoName
-from bot.work.plan import progress
-from bot.work.status import for_readers
+from bot.work.plan import compute_progress
+from bot.work.status import build_work_for_readers
 from tests.dashboard.test_plan_files import start, write
 from tests.dashboard.visitor import form_in, with_key
 from tests.features.claims.runs.crew import start_polling
@@ -48,7 +48,9 @@ def test_the_master_issue_of_a_file_is_a_plan_with_the_bots_counts(run, hub, has
     person(hub.world, "anna")
 
     def count_pieces():
-        return progress(harness.id(f"WAZAA#{number}"), for_readers(harness.state, None)).total
+        return compute_progress(
+            harness.id(f"WAZAA#{number}"), build_work_for_readers(harness.state, None)
+        ).total
 
     def scan():
         found = run.fresh("gerivdb/WAZAA")

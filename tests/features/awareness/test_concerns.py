@@ -8,8 +8,8 @@ from bot.features.awareness.ranking import brief, critical_path, signals, signal
 from bot.features.awareness.signal import Concern, Signal
 from bot.state.cycles import components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
-from bot.work.graph import reached
-from bot.work.status import for_readers
+from bot.work.graph import find_reachable
+from bot.work.status import build_work_for_readers
 from tests.features.awareness.team import PLAN, Team
 
 
@@ -161,7 +161,7 @@ def test_components_are_the_items_that_reach_one_another() -> None:
     dice, items = random.Random(1), [IssueId(RepoId(1), number) for number in range(9)]
     for _ in range(100):
         steps = {one: dice.sample(items, dice.randrange(3)) for one in items}.__getitem__
-        reach = {one: {one, *reached(one, steps)} for one in items}
+        reach = {one: {one, *find_reachable(one, steps)} for one in items}
         seen: list[IssueId] = []
         for group in components(items, steps, {}):
             seen += group
@@ -184,7 +184,9 @@ def test_a_mixed_circle_is_one_that_is_never_ready(parent: str, words: str, stuc
     team = Team()
     item = team.add("A", words.format(parent))
     assert len(team.state.links_of[team.id(item)]) == 2
-    assert not stuck or for_readers(team.state, None).obstacles(team.id(item))
+    assert not stuck or build_work_for_readers(team.state, None).find_reasons_against_closing(
+        team.id(item)
+    )
     assert [f"waits for itself, through {item}." in one for one in team.hears("circle")] == [
         True
     ] * stuck

@@ -8,7 +8,7 @@ from immutables import Map
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
 from bot.work.reasons import Status
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import Place, ReplicaHarness
 
@@ -37,4 +37,4 @@ def import_anew(replica: ReplicaHarness) -> ReplicaHarness:
 
 
 def status_of(replica: ReplicaHarness, item: Place = ISSUE) -> Status:
-    return for_readers(replica.state, None).status(replica.id(item))
+    return build_work_for_readers(replica.state, None).get_status(replica.id(item))

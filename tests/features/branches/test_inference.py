@@ -9,7 +9,7 @@ from bot.orchestrator.inputs import pull_clues
 from bot.record.inbound import LookDue
 from bot.record.payload import Received
 from bot.work.reasons import Status
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.branches.harness import HOME, ISSUE, import_anew, open_pull, settle, status_of
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, place
@@ -98,7 +98,7 @@ def test_inferred_link_is_no_work_holds_no_gate_and_closes_nothing() -> None:
 
     assert (pull, "implements", ISSUE) in gate.links()
     assert status_of(gate) is Status.IN_REVIEW
-    assert not for_readers(gate.state, None).work_of(gate.id(ISSUE))
+    assert not build_work_for_readers(gate.state, None).find_work_items(gate.id(ISSUE))
 
 
 def test_issue_stays_in_review_after_the_merge_until_it_is_unlinked() -> None:

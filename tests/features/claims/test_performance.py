@@ -16,8 +16,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.record import codec
 from bot.vocabulary import Instant
-from bot.work.order import open_items, sort_out
-from bot.work.status import for_readers
+from bot.work.order import find_open_items, group_by_status
+from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import place
 
@@ -181,6 +181,6 @@ def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
     for one in harness.history.read():
         [*progress.fold(one, codec.decode(one.entry) if one.first else None)]
         state, status = progress.state, progress.status
-        work = for_readers(state, None)
-        ready = {each.item for each in sort_out(open_items(work), work).ready}
+        work = build_work_for_readers(state, None)
+        ready = {each.item for each in group_by_status(find_open_items(work), work).ready}
         assert {item for item in status if status[item].ready} == ready

@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.work.reasons import Status
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.native.test_native import CHORE, FLUENCE, later, says, settled
 from tests.replica.harness import ReplicaHarness, place
 
@@ -74,4 +74,4 @@ def test_a_label_stays_off_if_the_webhook_of_its_removal_comes_first(pause: int)
     harness.receive(late)
     later(harness)
 
-    assert for_readers(harness.state, None).status(harness.id(CHORE)) is Status.READY
+    assert build_work_for_readers(harness.state, None).get_status(harness.id(CHORE)) is Status.READY

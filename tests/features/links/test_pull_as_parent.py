@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.replica.harness import ReplicaHarness, policy
 
 
@@ -29,7 +29,7 @@ def test_stored_parts_of_a_pull_request_count_only_while_it_is_a_master_issue() 
     replica.wait(120_000)
     assert "0 of 3 done" in replica.shown("WAZAA#30")[0]
 
-    work = for_readers(replace(replica.state, policy=policy()), None)
+    work = build_work_for_readers(replace(replica.state, policy=policy()), None)
 
-    assert not work.parts(replica.id("WAZAA#30"))
-    assert not work.parents(replica.id("WAZAA#31"))
+    assert not work.find_parts(replica.id("WAZAA#30"))
+    assert not work.find_parents(replica.id("WAZAA#31"))

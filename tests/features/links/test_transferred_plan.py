@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.vocabulary import RepoName
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.branches.harness import HOME, settle
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, place
@@ -33,4 +33,7 @@ def test_transferred_plan_keeps_exactly_its_confirmed_entries(
             replica.flow()
     settle(replica)
 
-    assert len(for_readers(replica.state, None).parts(replica.id("FLUENCE#21"))) == parts
+    assert (
+        len(build_work_for_readers(replica.state, None).find_parts(replica.id("FLUENCE#21")))
+        == parts
+    )

@@ -22,7 +22,7 @@ from bot.state.reach import KEPT
 from bot.state.views import overview
 from bot.vocabulary import DAY, HOUR, ItemState, RepoName
 from bot.work.reasons import Status
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import SETTINGS, Visitor, with_key
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
@@ -102,7 +102,7 @@ class Laptop(PollingHarness, AgentHarness):
 
     def status(self, where):
         item = self.id(where)
-        return for_readers(self.state, item.repo).status(item)
+        return build_work_for_readers(self.state, item.repo).get_status(item)
 
 
 async def wide(call, send):
@@ -292,7 +292,7 @@ def test_only_what_waited_before_waits_and_only_for_those_who_saw_that(monkeypat
     on_dashboard = seen_by(state, set(state.repositories) - {vault}, None, [vault])
     for view in (state, on_dashboard):
         work = Audience(view, lambda _: None, "").work
-        statuses = [work.status(laptop.id(where)) for where in (CHORE, OTHER, "Site#1")]
+        statuses = [work.get_status(laptop.id(where)) for where in (CHORE, OTHER, "Site#1")]
         assert statuses == [Status.BLOCKED, Status.READY, Status.BLOCKED]
 
 

@@ -10,7 +10,7 @@ from bot.state.feature_tables.sessions import MOST_LOGGED, SESSIONS, WARNING_SHA
 from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.vocabulary import IssueId
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 
 def master_cycles(setup: Setup) -> Iterator[Finding]:
@@ -24,7 +24,7 @@ def master_cycles(setup: Setup) -> Iterator[Finding]:
     if unknown or state.imports:
         reason = f"ecos has not read {', '.join(unknown) or 'all issues yet'}."
         yield unchecked("circles", reason, "`ecos doctor` says why.")
-    for path in find_cycles(plans, cache(for_readers(state, None).awaited)):
+    for path in find_cycles(plans, cache(build_work_for_readers(state, None).list_awaited_items)):
         if names := sorted(_name(one, state) for one in plans.intersection(path)):
             yield Finding(
                 f"circle:{'+'.join(names)}",

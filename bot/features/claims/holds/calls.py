@@ -26,8 +26,8 @@ from bot.state.keys import item_key
 from bot.state.model import State
 from bot.state.visibility import may_link
 from bot.vocabulary import Instant, IssueId, Relation
-from bot.work.graph import reached
-from bot.work.grounds import grounds
+from bot.work.graph import find_reachable
+from bot.work.grounds import find_status_inputs
 from bot.work.status import Work
 
 MOST_READ = 500
@@ -68,10 +68,10 @@ def as_release(call: BlockCalled | AskCalled) -> WorkCalled:
 
 def makes_cycle(item: IssueId, blocker: IssueId, work: Work) -> bool:
     """Whether ``blocker`` waits for ``item``, or for a part that would inherit the dependency."""
-    inherited = item not in work.ancestors(blocker)
+    inherited = item not in work.find_ancestors(blocker)
     return any(
-        awaited == item or (inherited and item in work.ancestors(awaited))
-        for awaited in (blocker, *reached(blocker, work.awaited))
+        awaited == item or (inherited and item in work.find_ancestors(awaited))
+        for awaited in (blocker, *find_reachable(blocker, work.list_awaited_items))
     )
 
 
@@ -83,9 +83,9 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, (BlockCalled, AskCalled)):
         yield from map(item_key, closers(inbound.item, state))
     if isinstance(inbound, BlockCalled):
-        awaited = reached(inbound.blocker, _work(inbound, state).awaited)
+        awaited = find_reachable(inbound.blocker, _work(inbound, state).list_awaited_items)
         items = (inbound.blocker, *islice(awaited, MOST_READ))
-        read = dict.fromkeys(ground for item in items for ground in grounds(item, state))
+        read = dict.fromkeys(ground for item in items for ground in find_status_inputs(item, state))
         yield from map(item_key, islice(read, MOST_READ))
 
 

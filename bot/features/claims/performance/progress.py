@@ -14,10 +14,10 @@ from bot.state.model import State
 from bot.state.repo_settings import masters
 from bot.state.table import Transient
 from bot.vocabulary import IssueId
-from bot.work.changes import TABLES, affected, shape
+from bot.work.changes import WORK_MODEL_TABLES, compute_graph_fingerprint, find_affected_items
 from bot.work.endings import is_done
-from bot.work.order import is_backlog
-from bot.work.status import Work, for_readers
+from bot.work.order import is_in_backlog
+from bot.work.status import Work, build_work_for_readers
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,9 +62,11 @@ class Progress:
         self._links = set[Link]()
         state.items = _Watched(self._items)
         state.links = _Watched(self._links)
-        state.tables = state.tables.update({one.name: _Watched(self._items) for one in TABLES})
+        state.tables = state.tables.update(
+            {one.name: _Watched(self._items) for one in WORK_MODEL_TABLES}
+        )
         self._shapes: dict[IssueId, object] = {}
-        self._work = for_readers(state, None)
+        self._work = build_work_for_readers(state, None)
         self._setting: object = None
 
     def fold(
@@ -80,11 +82,13 @@ class Progress:
         if not self._items:
             return
         earlier = self._work
-        self._work = for_readers(state, None)
-        self._work.reuse(earlier, self._items)
-        found = affected(dict.fromkeys(self._items, True), self._shapes.get, self._work)
+        self._work = build_work_for_readers(state, None)
+        self._work.reuse_cache(earlier, self._items)
+        found = find_affected_items(dict.fromkeys(self._items, True), self._shapes.get, self._work)
         for item in {*found, *self._items}:
-            self._shapes[item] = shape(item, self._work) if item in state.links_of else None
+            self._shapes[item] = (
+                compute_graph_fingerprint(item, self._work) if item in state.links_of else None
+            )
             before = self.status.get(item, NO_WORK)
             after = _status(item, self._work)
             if before != after:
@@ -107,12 +111,12 @@ class Progress:
 
 def _status(item: IssueId, work: Work) -> Status:
     state = work.state
-    if not is_backlog(item, work):
+    if not is_in_backlog(item, work):
         return FINISHED if is_done(item, state) else NO_WORK
     known = taken(item, state)
-    blocked = bool(work.obstacles(item))
+    blocked = bool(work.find_reasons_against_closing(item))
     if known is None:
-        return Status(ready=not work.standing(item).reasons, blocked=blocked)
+        return Status(ready=not work.explain_status(item).reasons, blocked=blocked)
     if known.stage is Stage.MERGED:
         return FINISHED
     claim = CLAIMS.of(state).get(item)

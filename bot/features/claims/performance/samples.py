@@ -25,7 +25,7 @@ from bot.state.feature_tables.claims import TERMINAL
 from bot.state.fold.evolve import holds
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId
-from bot.work.changes import touched
+from bot.work.changes import find_touched_items
 from bot.work.endings import is_dropped
 
 UNASKED = "(unasked)"
@@ -88,7 +88,7 @@ class Samples:
         for item, before, after in self._progress.fold(committed, payload):
             self._change(item, before, after)
             changed.append(item)
-        self._slots.folded(chain(changed, touched(state, payload)))
+        self._slots.folded(chain(changed, find_touched_items(state, payload)))
 
     def _change(self, item: IssueId, before: Status, after: Status) -> None:
         self._time(item, before)

@@ -22,8 +22,8 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, ItemState, RepoId, UserId
-from bot.work.graph import reached
-from bot.work.status import for_readers
+from bot.work.graph import find_reachable
+from bot.work.status import build_work_for_readers
 
 GONE = 300_000
 """A runner that has no attempt for longer is taken to have been off, since its last one."""
@@ -53,8 +53,10 @@ class _Runner:
 
 def plan_work(plan: IssueId, state: State) -> tuple[IssueId, ...]:
     """``plan``, and what it waits or waited for."""
-    work = for_readers(state, None)
-    return plan, *reached(plan, lambda item: (*work.work_of(item), *work.needs(item)))
+    work = build_work_for_readers(state, None)
+    return plan, *find_reachable(
+        plan, lambda item: (*work.find_work_items(item), *work.find_stated_dependencies(item))
+    )
 
 
 class Slots:

@@ -34,8 +34,12 @@ from bot.state.feature_tables.joint_runs import (
 from bot.state.feature_tables.repairs import Flaw, Request, repair_of
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
-from bot.work.graph import reached
-from bot.work.joint import list_basis, map_joint_plans, may_begin
+from bot.work.graph import find_reachable
+from bot.work.joint import (
+    can_begin_in_joint_run,
+    list_unmerged_prerequisites,
+    map_issues_to_joint_plans,
+)
 from bot.work.status import Work
 
 
@@ -66,7 +70,7 @@ def find_wait(
         return Wait.CLOSED_PULL
     graph = map_needed_repositories(plan, state)
     for need in _list_needs(issue, basis, state):
-        if issue.repo in reached(need.repo, graph.__getitem__):
+        if issue.repo in find_reachable(need.repo, graph.__getitem__):
             return Wait.NEXT_ROUND
     return None
 
@@ -75,9 +79,10 @@ def map_next_round(work: Work) -> dict[IssueId, IssueId]:
     """Map the issues that only wait for the next round to their plan."""
     return {
         issue: plan
-        for issue, plan in map_joint_plans(work).items()
-        if may_begin(issue, plan, work)
-        if find_wait(issue, plan, list_basis(issue, work), work.state) is Wait.NEXT_ROUND
+        for issue, plan in map_issues_to_joint_plans(work).items()
+        if can_begin_in_joint_run(issue, plan, work)
+        if find_wait(issue, plan, list_unmerged_prerequisites(issue, work), work.state)
+        is Wait.NEXT_ROUND
     }
 
 
@@ -179,7 +184,7 @@ def _update_dependents(
     pulls = set[IssueId]()
     for issue, member in list_run_members(plan, state).items():
         updated = _replace_closed_needs(member, pushed, state)
-        is_dependent = pushed.repo in reached(issue.repo, graph.__getitem__)
+        is_dependent = pushed.repo in find_reachable(issue.repo, graph.__getitem__)
         if is_dependent and member.pull is None:
             updated = replace(updated, needs_retest=True)
         elif is_dependent and member.pull and _is_under_way(member, state):

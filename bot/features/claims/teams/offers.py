@@ -22,8 +22,8 @@ from bot.state.model import State
 from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, RepoId
-from bot.work.reasons import TAKEN, Status, Why
-from bot.work.status import for_readers, is_workable
+from bot.work.reasons import TAKEN_STATUSES, ReasonKind, Status
+from bot.work.status import build_work_for_readers, is_workable
 
 ALL_WORK = IssueId(RepoId(0), 0)
 
@@ -93,10 +93,12 @@ def obstacle(item: IssueId, state: State) -> OfferEnd | None:
     """Why ``item`` can have no offer. Blockers that are hidden from its readers do not count."""
     if not is_workable(item, state):
         return OfferEnd.CLOSED
-    standing = for_readers(state, item.repo).standing(item)
+    standing = build_work_for_readers(state, item.repo).explain_status(item)
     if standing.status is Status.READY:
         return None
-    is_taken = standing.status in TAKEN and standing.reasons[0].why is not Why.OPEN_PARTS
+    is_taken = (
+        standing.status in TAKEN_STATUSES and standing.reasons[0].why is not ReasonKind.OPEN_PARTS
+    )
     return OfferEnd.TAKEN if is_taken else OfferEnd.BLOCKED
 
 

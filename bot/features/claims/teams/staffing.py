@@ -34,7 +34,7 @@ from bot.state.feature_tables.agents import all_agents, profiles, user_of
 from bot.state.model import State
 from bot.text.skills import digest, skill_in
 from bot.vocabulary import DAY, Instant, IssueId, IssueRef
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 
 DURATION = DAY
 FRESH = 60_000
@@ -112,7 +112,7 @@ class Staffing:
     async def _input(self, *plans: IssueId) -> TeamInput:
         candidates = await self.roster.candidates()
         state = self._access.state()
-        is_stale = partial(self._stale.is_stale, work=for_readers(state, None))
+        is_stale = partial(self._stale.is_stale, work=build_work_for_readers(state, None))
         return TeamInput(state, candidates, *plans, is_stale=is_stale)
 
     async def _find_plan(self, caller: Caller, words: str | None) -> IssueId:

@@ -19,10 +19,10 @@ from bot.state.views import ref_of
 from bot.state.visibility import may_know
 from bot.text.skills import digest
 from bot.vocabulary import IssueId, RepoId
-from bot.work.order import Ranked, open_items, sort_out
-from bot.work.plan import scope
+from bot.work.order import RankedItem, find_open_items, group_by_status
+from bot.work.plan import find_remaining_items
 from bot.work.reasons import Status
-from bot.work.status import Work, for_readers, is_workable
+from bot.work.status import Work, build_work_for_readers, is_workable
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +58,7 @@ class TeamInput:
         ready = [one for one in _ready(state) if one.item in within and not is_stale(one.item)]
         self.left_out = len(ready[MOST_TASKS:])
         self.items = {str(ref_of(state, one.item)): one.item for one in ready[:MOST_TASKS]}
-        equals = groupby(ready[:MOST_TASKS], Ranked.urgency)
+        equals = groupby(ready[:MOST_TASKS], RankedItem.get_urgency_key)
         ranks = (rank for rank, (_, group) in enumerate(equals) for _ in group)
         self.tasks = [*map(self._task, self.items, ranks)]
         self.offers = {item: one.worker for item, one in OFFERS.of(state).items() if item in within}
@@ -77,7 +77,7 @@ class TeamInput:
             one.profile.name
             for one in self.candidates
             if item.repo in one.sees
-            if item in one.released or self._seen_by(one.sees).status(item) is not Status.READY
+            if item in one.released or self._seen_by(one.sees).get_status(item) is not Status.READY
         )
         if policy_barrier(item, state):
             barred |= {one.profile.name for one in self.candidates if one.profile.name[0] != "@"}
@@ -129,7 +129,7 @@ def _held(state: State, offered: Collection[IssueId]) -> list[tuple[str, IssueId
 def _scope(plan: IssueId, state: State) -> Collection[IssueId]:
     if plan == ALL_WORK:
         return state.items
-    return {plan, *scope(plan, for_readers(state, None))}
+    return {plan, *find_remaining_items(plan, build_work_for_readers(state, None))}
 
 
 def _worker(candidate: Candidate, load: int) -> Worker:
@@ -139,13 +139,15 @@ def _worker(candidate: Candidate, load: int) -> Worker:
     return Worker(profile.name, skills, free, frozenset(map(str, candidate.works)), load)
 
 
-def _ready(state: State) -> list[Ranked]:
+def _ready(state: State) -> list[RankedItem]:
     """The best first. Each is ranked as its readers see it, since they see its offer."""
     views = defaultdict[frozenset[RepoId], set[RepoId]](set)
     for repo in state.repositories:
         views[frozenset(one for one in state.repositories if may_know(state, one, repo))].add(repo)
-    found = list[Ranked]()
+    found = list[RankedItem]()
     for seen, repos in views.items():
         work = Work(state, seen.__contains__)
-        found += sort_out((one for one in open_items(work) if one.repo in repos), work).ready
-    return sorted(found, key=Ranked.order)
+        found += group_by_status(
+            (one for one in find_open_items(work) if one.repo in repos), work
+        ).ready
+    return sorted(found, key=RankedItem.get_sort_key)

@@ -30,10 +30,10 @@ from bot.state.feature_tables.repairs import repair_of
 from bot.state.model import State
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
-from bot.work.board import Board
-from bot.work.changes import touched
-from bot.work.order import Ranked, Ranker, Selection, Sorted
-from bot.work.reasons import TAKEN, Status
+from bot.work.board import StatusBoard
+from bot.work.changes import find_touched_items
+from bot.work.order import ItemFilter, ItemsByStatus, RankedItem, Ranker
+from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.status import Work
 
 KEPT = 64
@@ -49,7 +49,7 @@ class Backlog:
     """Call :meth:`folded` with each entry of the log."""
 
     def __init__(self, freshness: Freshness | None = None) -> None:
-        self._boards: dict[frozenset[RepoId], Board] = {}
+        self._boards: dict[frozenset[RepoId], StatusBoard] = {}
         self.waiting = WaitingCalls()
         self.stale = StaleWork(freshness)
         if freshness is not None:
@@ -58,13 +58,13 @@ class Backlog:
         self._asked = Counter[IssueId]()
         self._released: dict[str, deque[IssueId]] = {}
 
-    def sorted(self, caller: Caller, plan: IssueId | None, wanted: Selection) -> Sorted:
+    def sorted(self, caller: Caller, plan: IssueId | None, wanted: ItemFilter) -> ItemsByStatus:
         """Use it before the next ``await``."""
-        return wanted.of(self._board(caller).sorted(plan), caller.state)
+        return wanted.filter_items(self._board(caller).get_items_by_status(plan), caller.state)
 
     def screened(
-        self, caller: Caller, plan: IssueId | None, wanted: Selection
-    ) -> tuple[Sorted, dict[IssueId, Barrier]]:
+        self, caller: Caller, plan: IssueId | None, wanted: ItemFilter
+    ) -> tuple[ItemsByStatus, dict[IssueId, Barrier]]:
         """Like :meth:`sorted`, but the ready issues that the caller may not take are apart."""
         backlog = self.sorted(caller, plan, wanted)
         barrier = self.screening.known(caller)
@@ -73,13 +73,15 @@ class Backlog:
         if not barriers:
             return backlog, barriers
         allowed = [rank for rank in backlog.ready if rank.item not in barriers]
-        return Sorted(allowed, backlog.others), barriers
+        return ItemsByStatus(allowed, backlog.others), barriers
 
-    def repairs(self, caller: Caller, plan: IssueId | None, wanted: Selection) -> list[IssueId]:
+    def repairs(self, caller: Caller, plan: IssueId | None, wanted: ItemFilter) -> list[IssueId]:
         """The issues whose repair is the caller's turn, whether or not it may take them."""
         board = self._board(caller)
-        items = (item for item in repairs_for(caller, board.work) if wanted.has(item, caller.state))
-        return [item for item in items if item in board.sorted(plan).others]
+        items = (
+            item for item in repairs_for(caller, board.work) if wanted.matches(item, caller.state)
+        )
+        return [item for item in items if item in board.get_items_by_status(plan).others]
 
     def work(self, caller: Caller) -> Work:
         return self._board(caller).work
@@ -88,33 +90,35 @@ class Backlog:
         self,
         caller: Caller,
         plan: IssueId | None,
-        wanted: Selection,
+        wanted: ItemFilter,
         skip: Callable[[IssueId], bool] = lambda _: False,
         of_runner: Barriers | None = None,
-    ) -> Ranked | None:
+    ) -> RankedItem | None:
         """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
         state = caller.state
         name = str(caller.holder)
         skipped = {*self.released(caller.holder.agent)}
         offers = OFFERS.of(state)
         own = any(one.worker == name for one in offers.values())
-        best: tuple[int, Ranked | None] = 2, None
+        best: tuple[int, RankedItem | None] = 2, None
         board = self._board(caller)
         barrier = self.screening.known(caller, of_runner)
-        items = board.sorted(plan)
+        items = board.get_items_by_status(plan)
         repairs = self.repairs(caller, plan, wanted)
         answered, others = answered_for(caller.holder, state, caller.ports.now())
         ranker = Ranker(board.work)
         ready = items.ready
         if wanted.unblocked:
-            ready = sorted((*ready, *map(ranker.ranked, wanted.unblocked)), key=Ranked.order)
+            ready = sorted(
+                (*ready, *map(ranker.rank_item, wanted.unblocked)), key=RankedItem.get_sort_key
+            )
         resumed = [rank for rank in ready if rank.item in answered] if answered else []
-        for rank in chain(map(ranker.ranked, repairs), resumed, ready):
+        for rank in chain(map(ranker.rank_item, repairs), resumed, ready):
             # Others who ask for the caller's own repair are refused, so it does not wait for them.
             asked = rank.item in self._asked and not (
                 rank.item in repairs and rank.item in caller.claims()
             )
-            if asked or rank.item in skipped or not wanted.has(rank.item, state):
+            if asked or rank.item in skipped or not wanted.matches(rank.item, state):
                 continue
             if skip(rank.item) or barrier(rank.item) or self.stale.is_stale(rank.item, board.work):
                 continue
@@ -129,13 +133,13 @@ class Backlog:
             best = min(best, (offer is not None, rank), key=itemgetter(0))
         return best[1]
 
-    def _board(self, caller: Caller) -> Board:
+    def _board(self, caller: Caller) -> StatusBoard:
         state = caller.state
         now = caller.ports.now()
-        board = self._boards.pop(caller.sees, None) or Board(state, caller.sees, now)
+        board = self._boards.pop(caller.sees, None) or StatusBoard(state, caller.sees, now)
         if len(self._boards) >= KEPT:
             del self._boards[next(iter(self._boards))]
-        board.advance(state, now)
+        board.advance_to(state, now)
         self._boards[caller.sees] = board
         return board
 
@@ -145,10 +149,10 @@ class Backlog:
     def folded(self, before: State, after: State, payload: Payload | None) -> None:
         """Note what may have changed, and what agents give back, at whichever member."""
         self.waiting.folded(payload)
-        if self._boards and (named := [*touched(before, payload)]):
+        if self._boards and (named := [*find_touched_items(before, payload)]):
             for sees, board in [*self._boards.items()]:
-                board.touched.update(named)
-                if len(board.touched) > BEHIND:
+                board.touched_items.update(named)
+                if len(board.touched_items) > BEHIND:
                     del self._boards[sees]
         if not isinstance(payload, Decided):
             return
@@ -199,11 +203,15 @@ async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.R
     (found, barriers) = backlog.screened(caller, plan, wanted)
     claims = CLAIMS.of(caller.state)
     free = [*found.ready]
-    counts = found.counts()
+    counts = found.count_by_status()
     if own := {*offers_to(caller)}:
         free.sort(key=lambda one: one.item not in own)
     work = backlog.work(caller)
-    held = nsmallest(asked.limit, found.having(*TAKEN), key=lambda one: (one not in claims, one))
+    held = nsmallest(
+        asked.limit,
+        found.list_with_status(*TAKEN_STATUSES),
+        key=lambda one: (one not in claims, one),
+    )
     listed: tools.ReadyList = {
         "ok": True,
         "taken": [caller.status(one, work) for one in held],
@@ -219,17 +227,17 @@ async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.R
 
 async def scope(
     caller: Caller, asked: tools.Ready | tools.Next
-) -> tuple[IssueId | None, Selection]:
+) -> tuple[IssueId | None, ItemFilter]:
     """The plan, repositories and labels that are asked for. Raises UserMistake."""
     repos = caller.works
     if asked.repository:
         repos &= {await caller.access.repository(caller.grant, asked.repository)}
     labels, without = (tuple(map(label_digest, one)) for one in (asked.label, asked.without_label))
-    wanted = Selection(None if repos == caller.sees else repos, labels, without)
+    wanted = ItemFilter(None if repos == caller.sees else repos, labels, without)
     return caller.item(asked.plan) if asked.plan else None, wanted
 
 
-async def described(caller: Caller, rank: Ranked) -> ItemRow:
+async def described(caller: Caller, rank: RankedItem) -> ItemRow:
     if pull := repairable(caller, rank.item):
         repair: ItemRow = {"why": why_repair(caller, pull), **caller.status(rank.item)}
         return {**await caller.titled(rank.item), **repair}
@@ -258,5 +266,7 @@ def offers_to(caller: Caller) -> list[IssueId]:
         item
         for item, offer in OFFERS.of(state).items()
         if offer.worker == str(caller.holder) and item.repo in caller.works
-        if work.status(item) is Status.READY and not obstacle(item, state) and not barriers.at(item)
+        if work.get_status(item) is Status.READY
+        and not obstacle(item, state)
+        and not barriers.at(item)
     )

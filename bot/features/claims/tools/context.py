@@ -19,7 +19,7 @@ from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_members
 from bot.vocabulary import IssueId, ItemKind
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 
 MOST = 20
 """Items of each list."""
@@ -137,11 +137,19 @@ async def context(
     )
     near = [(link, end) for link, end in ends if end.repo in caller.sees and end in state.items]
     work = caller.work()
-    needed = (one.item for one in (*work.blockers(item), *work.dependencies(item)))
+    needed = (one.item for one in (*work.find_blockers(item), *work.find_direct_dependencies(item)))
     pulls = (end for _, end in near if state.items[end].kind is ItemKind.PULL_REQUEST)
-    above = [*islice(reached(item, lambda one: (*work.served(one), *work.dependents(one))), 1_000)]
+    above = [
+        *islice(
+            find_reachable(
+                item,
+                lambda one: (*work.list_open_containing_items(one), *work.list_blocked_items(one)),
+            ),
+            1_000,
+        )
+    ]
     plans = [*filter(work.masters.__contains__, above)]
-    parents = sorted(work.parents(item))
+    parents = sorted(work.find_parents(item))
     nearest_plans = [*dict.fromkeys(parents + plans)][:PLANS]
     result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
     if joined := find_joined_pull(item, state):
@@ -151,7 +159,7 @@ async def context(
         "questions": await questions(caller, item),
         "plan": [await collect.item(plan, text=True) for plan in nearest_plans],
         "plan_comments": await collect.list_plan_comments(nearest_plans),
-        "blockers": await collect.items("blockers", (*work.awaited(item), *needed)),
+        "blockers": await collect.items("blockers", (*work.list_awaited_items(item), *needed)),
         "pull_requests": await collect.items("pull_requests", pulls),
         "decisions": await collect.comments(item),
         "notes": await collect.notes(item),

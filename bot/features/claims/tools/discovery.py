@@ -7,7 +7,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.disclosure import check_names
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, ItemKind, RepoId
-from bot.work.endings import ending
+from bot.work.endings import get_end_reason
 
 
 def found_at(caller: Caller, asked: tools.Discovered) -> IssueId:
@@ -48,7 +48,7 @@ async def placement_of(caller: Caller, item: IssueId, asked: tools.Discovered) -
 
 def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
     name = caller.name(item)
-    if kinship is not Kinship.RELATED and ending(item, caller.state) is not None:
+    if kinship is not Kinship.RELATED and get_end_reason(item, caller.state) is not None:
         raise UserMistake(f"{name} is closed, so it gets no {kinship}: file it as related")
     if kinship is Kinship.PART and caller.state.items[item].kind is not ItemKind.ISSUE:
         raise UserMistake(f"{name} is a pull request, which has no parts: name its issue")
@@ -82,8 +82,12 @@ def _plan(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> Issu
     work = caller.work()
     if item in work.masters and kinship is Kinship.RELATED:
         return item
-    plans = (plan for plan in work.served(item) if may_know(caller.state, plan.repo, repo))
-    return min(plans, key=lambda plan: plan not in work.parents(item), default=None)
+    plans = (
+        plan
+        for plan in work.list_open_containing_items(item)
+        if may_know(caller.state, plan.repo, repo)
+    )
+    return min(plans, key=lambda plan: plan not in work.find_parents(item), default=None)
 
 
 def outlook(caller: Caller, item: IssueId, placement: Placement | None) -> str:

@@ -6,7 +6,7 @@ from bot.features.claims.facts import NOTES
 from bot.messaging.events.formats import timestamp
 from bot.state.feature_tables.claims import deciding_pull
 from bot.vocabulary import IssueId
-from bot.work.endings import ending
+from bot.work.endings import get_end_reason
 
 SHOWN = 1_000
 """Characters of a note, so that long ones leave room for all blockers. The blocker's own context has the rest."""
@@ -16,7 +16,7 @@ async def how_finished(caller: Caller, item: IssueId) -> JsonObject:
     """Nothing for an item that is open."""
     state = caller.state
     told = JsonObject()
-    if ending(item, state) is None:
+    if get_end_reason(item, state) is None:
         return told
     pull = deciding_pull(item, state)
     if pull is not None and not pull.is_open_pull and pull.id.repo in caller.sees:

@@ -27,7 +27,7 @@ from bot.state.feature_tables.silence import silent_until
 from bot.state.feature_tables.standing_back import require_writer
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId, Language, Permission, Relation
-from bot.work.endings import ending
+from bot.work.endings import get_end_reason
 
 MOST_OPEN = 10
 """Questions of one agent."""
@@ -144,10 +144,10 @@ def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
             f"readers of {name} may not see {other}, so it cannot block them: "
             "`ask` a person instead, without naming it"
         )
-    if ending(blocker, caller.state) is not None:
-        raise UserMistake(f"{other} is {work.status(blocker)}, so there is nothing to wait for")
-    stated = (needed for needed in work.dependencies(item) if needed.item == blocker)
-    if not all(work.holds_up(item, needed) for needed in stated):
+    if get_end_reason(blocker, caller.state) is not None:
+        raise UserMistake(f"{other} is {work.get_status(blocker)}, so there is nothing to wait for")
+    stated = (needed for needed in work.find_direct_dependencies(item) if needed.item == blocker)
+    if not all(work.is_blocked_by(item, needed) for needed in stated):
         raise UserMistake(
             f"a person decided that {name} need not wait for {other}: go on, or `ask`"
         )

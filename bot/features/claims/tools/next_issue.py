@@ -18,7 +18,7 @@ from bot.messaging.tokens import Grants
 from bot.record.clients import Grant
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import Duration, IssueId
-from bot.work.order import Selection
+from bot.work.order import ItemFilter
 
 Take = Callable[[Caller, IssueId, Duration | None], Awaitable[Outcome | WorkRefused]]
 Renew = Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
@@ -85,7 +85,7 @@ class NextIssue:
     async def _claim_best(
         self,
         caller: Caller,
-        within: tuple[IssueId | None, Selection],
+        within: tuple[IssueId | None, ItemFilter],
         lasting: Duration | None,
         tried: set[IssueId],
     ) -> tools.NextOutcome | None:
@@ -103,10 +103,10 @@ class NextIssue:
         return None
 
     def _nothing_ready(
-        self, caller: Caller, plan: IssueId | None, wanted: Selection
+        self, caller: Caller, plan: IssueId | None, wanted: ItemFilter
     ) -> tools.NextOutcome:
         allowed, barriers = self._backlog.screened(caller, plan, wanted)
-        counts = allowed.counts()
+        counts = allowed.count_by_status()
         if room := lack_of_room(caller):
             barriers |= {rank.item: room for rank in allowed.ready}
             counts["ready"] = 0

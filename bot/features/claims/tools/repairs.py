@@ -58,7 +58,7 @@ def repairs_for(caller: Caller, work: Work) -> list[IssueId]:
             continue
         if (
             may_take(caller.holder, item, pull, state, now)
-            and work.status(item) is Status.IN_REVIEW
+            and work.get_status(item) is Status.IN_REVIEW
         ):
             first = is_first(caller.holder, item, pull, state)
             ranked.append((not first, min(cause.at for cause in reasons), item))

@@ -46,9 +46,9 @@ from bot.state.feature_tables.repairs import causes, flaws
 from bot.state.feature_tables.standing_back import require_writer
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
-from bot.work.order import Selection
+from bot.work.order import ItemFilter
 from bot.work.reasons import Status
-from bot.work.texts import reasons_words
+from bot.work.texts import render_reasons
 
 MOST_CLAIMS = 20
 """That one agent works on at a time, with all its instances; those in review do not count."""
@@ -154,7 +154,7 @@ class ClaimTools:
         if notes := NOTES.of(caller.state).get(item):
             also += f" Notes from earlier work: {len(notes)}; `context` has them."
         if caller.holder == TERMINAL and (reasons := hindrances(item, caller.work())):
-            also += f" It is not ready: {reasons_words(reasons, caller.name)}."
+            also += f" It is not ready: {render_reasons(reasons, caller.name)}."
         message = f"You hold {caller.name(item)} with token {token}.{also}"
         outcome = success(message, {"token": token, **caller.status(item)})
         return with_repair(caller, outcome, pull, reasons_to_repair) if pull else outcome
@@ -166,7 +166,9 @@ class ClaimTools:
     async def release(self, caller: Caller, asked: tools.Release) -> Outcome:
         call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
         held = call.item in claims_of(caller.holder.agent, caller.state)
-        call = replace(call, waits=held and bool(caller.work().obstacles(call.item)))
+        call = replace(
+            call, waits=held and bool(caller.work().find_reasons_against_closing(call.item))
+        )
         note = asked.note and checked("note", asked.note)
         outcome = await self._answer(caller, call, "{} is released.", note)
         if outcome["ok"] and (times := excess_releases(call.item, caller.state)):
@@ -281,7 +283,7 @@ class ClaimTools:
 
     async def _refused(self, caller: Caller, message: WorkRefused) -> Outcome:
         lost = message.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
-        best = self.backlog.best(caller, None, Selection(caller.works)) if lost else None
+        best = self.backlog.best(caller, None, ItemFilter(caller.works)) if lost else None
         own = ""
         if lost and message.item in claims_of(caller.holder.agent, caller.state):
             own = SAME_NAME if message.item in caller.claims() else OTHER_INSTANCE

@@ -19,7 +19,7 @@ from bot.text.outline import outline
 from bot.text.plain import plain
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
-from bot.work.plan import end_of
+from bot.work.plan import combine_final_statuses
 from bot.work.reasons import Status
 
 LIMIT = 30_000
@@ -47,7 +47,7 @@ class Plan:
         current = known is None or audience.words(known.text) == text
         self.text = text if text and current else ""
         self._named = {one.start: one.items for one in known.entries} if known else {}
-        self._work = {one.start: one.items for one in audience.work.entries(item)}
+        self._work = {one.start: one.items for one in audience.work.list_entries(item)}
         self.entries = self._entries(self.text)
 
     def _entries(self, text: str) -> tuple[Entry, ...]:
@@ -59,7 +59,9 @@ class Plan:
 
     def is_done(self, items: Iterable[IssueId]) -> bool:
         work = self._audience.work
-        return end_of(tuple(map(work.original, items)), work) is Status.DONE
+        return (
+            combine_final_statuses(tuple(map(work.resolve_duplicate, items)), work) is Status.DONE
+        )
 
     def named_done(self, entry: Entry) -> bool:
         """Whether the entry stands for items, all of them are known here, and they are done."""
@@ -113,7 +115,9 @@ class Plan:
             matched = (
                 one
                 for one in pairs.get(place, ())
-                if one in work.work_of(self.item) and one not in taken and place not in groups
+                if one in work.find_work_items(self.item)
+                and one not in taken
+                and place not in groups
             )
             found = self._work.get(entry.start) or matched
             items = sorted(one for one in found if not is_dropped(one, state))
@@ -150,7 +154,8 @@ def ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[Box, ...]] | No
         if one.ticked is False
         and once.isdisjoint(boxes[one.start])
         and unticked.keys().isdisjoint(one.items)
-        and end_of(tuple(map(work.original, one.items)), work) is Status.DONE
+        and combine_final_statuses(tuple(map(work.resolve_duplicate, one.items)), work)
+        is Status.DONE
     }
     if not due:  # the usual case needs no text
         return None

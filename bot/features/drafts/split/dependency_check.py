@@ -11,8 +11,8 @@ from bot.record.link import Link
 from bot.record.text import Span
 from bot.state.visibility import may_know, may_link
 from bot.vocabulary import IssueId, Relation, RepoId
-from bot.work.graph import reached
-from bot.work.plan import contained
+from bot.work.graph import find_reachable
+from bot.work.plan import find_contained_work
 from bot.work.status import Work, is_workable
 
 
@@ -41,14 +41,14 @@ class DependencyCheck:
         self._work = Work(audience.state, audience.may_name)
         # The approval makes the plan a master issue, and then more of its entries count.
         self._work.masters |= {plan}
-        self._items = contained(plan, self._work)
+        self._items = find_contained_work(plan, self._work)
         self._blockers = defaultdict[IssueId, list[IssueId]](list)
         self.accepted: list[Link] = []
 
     def list_ordered(self) -> Iterator[tuple[Link, Span]]:
         """List the dependencies that only the order of a plan gives, each with its words."""
         for item in self._items:
-            for needed in self._work.dependencies(item):
+            for needed in self._work.find_direct_dependencies(item):
                 if needed.order and self._may_join(item, needed.item):
                     yield Link(item, Relation.DEPENDS_ON, needed.item), needed.order
 
@@ -90,7 +90,11 @@ class DependencyCheck:
 
     def _is_needless(self, link: Link) -> bool:
         work = self._work
-        stated = (needed for needed in work.paths_to_dependencies(link.source) if not needed.order)
+        stated = (
+            needed
+            for needed in work.find_own_and_inherited_dependencies(link.source)
+            if not needed.order
+        )
         has_ended = not (work.is_open(link.source) and work.is_open(link.target))
         return has_ended or any(needed.item == link.target for needed in stated)
 
@@ -102,12 +106,14 @@ class DependencyCheck:
 
     def _closes_cycle(self, link: Link) -> bool:
         """The parts of an issue inherit its blockers, so the blocker may not wait for them either."""
-        waiting = {link.source, *reached(link.source, self._work.heirs)}
-        return not waiting.isdisjoint((link.target, *reached(link.target, self._list_awaited)))
+        waiting = {link.source, *find_reachable(link.source, self._work.list_inheriting_parts)}
+        return not waiting.isdisjoint(
+            (link.target, *find_reachable(link.target, self._list_awaited))
+        )
 
     def _list_awaited(self, item: IssueId) -> Iterator[IssueId]:
-        yield from self._work.awaited(item)
-        for holder in (item, *self._work.ancestors(item)):
+        yield from self._work.list_awaited_items(item)
+        for holder in (item, *self._work.find_ancestors(item)):
             yield from self._blockers[holder]
 
 

@@ -56,7 +56,7 @@ from bot.text.templates import Markdown
 from bot.text.tfidf import BODY, Index, terms
 from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
 from bot.work.listing import read_listing
-from bot.work.plan import is_pull
+from bot.work.plan import is_pull_request
 
 MOST_QUESTIONS = 60
 """Of the tools, in one split."""
@@ -105,7 +105,7 @@ def find_filed_lines(plan: IssueId, audience: Audience) -> dict[int, IssueId | N
     known = ENTRIES.of(state).get(plan)
     if served is None or known is None or served.text != known.text:
         return {}
-    parts = audience.work.near(plan).parts
+    parts = audience.work.get_neighbours(plan).parts
     counted = (line for line in served.lines if line.item is None or line.item in parts)
     return {line.start: line.item for line in counted}
 
@@ -323,9 +323,9 @@ class Lookups(Passages):
             return {"error": "There is no such item that you may read. Write it as repository#12."}
         audience = self._audience()
         linked = {
-            "needs": audience.work.needs(item),
-            "part_of": audience.work.parents(item),
-            "work": audience.work.work_of(item),
+            "needs": audience.work.find_stated_dependencies(item),
+            "part_of": audience.work.find_parents(item),
+            "work": audience.work.find_work_items(item),
         }
         named = {key: [*map(audience.short, sorted(its)[:LINKS])] for key, its in linked.items()}
         return {**row, **named}
@@ -341,8 +341,8 @@ class Lookups(Passages):
         self._items.add(item)
         return {
             "item": audience.short(item),
-            "kind": "pull request" if is_pull(item, audience.work) else "issue",
-            "status": audience.work.status(item).value,
+            "kind": "pull request" if is_pull_request(item, audience.work) else "issue",
+            "status": audience.work.get_status(item).value,
             "title": title.text(),
             "body": shortened(body.text() or "", TEXT_LIMIT),
         }

@@ -148,7 +148,7 @@ def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
             login=split.by.login,
             undone=split.undone.login if split.undone else "",
         )
-    for plan in sorted(one for one in audience.work.parents(item) if one in splits):
+    for plan in sorted(one for one in audience.work.find_parents(item) if one in splits):
         if any(part.item == item for part in splits[plan].parts):
             split = splits[plan]
             yield say.from_split(name=audience.name(plan), draft=split.draft, login=split.by.login)

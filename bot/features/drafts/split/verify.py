@@ -48,8 +48,8 @@ from bot.text.skills import skill_in
 from bot.text.tfidf import Index, terms
 from bot.vocabulary import FactId, IssueId, RepoId, RepoName
 from bot.work.endings import is_dropped
-from bot.work.graph import reached
-from bot.work.plan import progress
+from bot.work.graph import find_reachable
+from bot.work.plan import compute_progress
 
 MOST_SKILLS = 5
 MOST_NEEDS = 20
@@ -293,7 +293,10 @@ class _Verifier:
         item = item_named(name, self._audience)
         if item is None or (repo is not None and not may_know(self._state, item.repo, repo)):
             return Problem(key, Flaw.UNKNOWN_ITEM)
-        if self._brief.target in {item, *reached(item, self._audience.work.awaited)}:
+        if self._brief.target in {
+            item,
+            *find_reachable(item, self._audience.work.list_awaited_items),
+        }:
             return Problem(key, Flaw.CYCLE, item)
         return None
 
@@ -375,7 +378,7 @@ class _Verifier:
         state = self._state
         plan = self._brief.target
         repos = {one.repo for one in issues}
-        work = progress(plan, audience.work).items
+        work = compute_progress(plan, audience.work).items
         near = (one for one in state.items.values() if one.id.repo in repos)
         newest = heapq.nlargest(COMPARED, near, key=lambda one: (one.created_at, one.id))
         others = sorted(work.union(one.id for one in newest) - {plan})

@@ -144,7 +144,9 @@ class _Writer:
     def _similar(self) -> dict[FactId, IssueId]:
         """Work that is already some line's is not compared."""
         taken = {
-            one for entry in self._audience.work.entries(self._brief.target) for one in entry.items
+            one
+            for entry in self._audience.work.list_entries(self._brief.target)
+            for one in entry.items
         }
         work = tuple(one for one in self._brief.work if counts(one) and one.item not in taken)
         items = {one.id: one.item for one in work}

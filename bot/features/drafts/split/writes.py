@@ -220,7 +220,7 @@ def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
 def _is_worked_on(item: IssueId, split: Split, audience: Audience) -> bool:
     """Also if an item outside the split relies on it."""
     state = audience.state
-    near = audience.work.near(item)
+    near = audience.work.get_neighbours(item)
     held = any(item in table.of(state) for table in (LAPSES, *HOLDS))
     relying = {*near.parts, *near.closed_by, *near.served_by, *near.needed_by, *near.duplicates}
     held_up = (link.source for link in split.list_new_links() if link.target == item)

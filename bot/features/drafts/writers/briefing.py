@@ -20,8 +20,8 @@ from bot.text.outline import outline
 from bot.text.plain import plain
 from bot.text.section import without_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
-from bot.work.endings import ending
-from bot.work.reasons import Why
+from bot.work.endings import get_end_reason
+from bot.work.reasons import ReasonKind
 
 THEORY_LIMIT = FACT_LIMIT // 2
 """The most facts of the plan, so that the brief has space left for the work."""
@@ -95,7 +95,7 @@ def _work_of_lines(item: IssueId, text: str, audience: Audience) -> dict[int, tu
     known = ENTRIES.of(audience.state).get(item)
     if known is None or audience.words(known.text) != text:
         return {}
-    listing = audience.work.listing(item)
+    listing = audience.work.get_listing(item)
     # A draft marks work that was found by its words, so that must not look as if the line named it.
     return {
         entry.start: entry.items
@@ -138,7 +138,7 @@ def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkF
         visibility=audience.state.repositories[one.repo].snapshot.visibility,
         pull_request=known is not None and known.kind is ItemKind.PULL_REQUEST,
         body=plain(body or "", WORDS_LIMIT),
-        not_planned=ending(one, audience.state) is Why.NOT_PLANNED,
+        not_planned=get_end_reason(one, audience.state) is ReasonKind.NOT_PLANNED,
     )
 
 

@@ -12,8 +12,8 @@ from bot.state import repo_settings
 from bot.state.imports import first_imports
 from bot.vocabulary import IssueId
 from bot.work import plan
-from bot.work.endings import ending, is_done
-from bot.work.reasons import Why
+from bot.work.endings import get_end_reason, is_done
+from bot.work.reasons import ReasonKind
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,14 +36,14 @@ class Progress:
 
 
 def progress(item: IssueId, audience: Audience) -> Progress:
-    found = plan.progress(item, audience.work)
+    found = plan.compute_progress(item, audience.work)
     state = audience.state
     work = found.items
     done = found.done
     total = found.total
     left = tuple(sorted(filter(audience.open, work)))
     tasks = tuple(audience.tasks(item, [one for one in found.tasks if not one.ticked]))
-    blockers = tuple(one.item for one in audience.work.blockers(item))
+    blockers = tuple(one.item for one in audience.work.find_blockers(item))
     if not audience.open(item):
         status = Status.CLOSED
     elif audience.work.is_blocked(item):
@@ -52,9 +52,11 @@ def progress(item: IssueId, audience: Audience) -> Progress:
         status = Status.DONE if plan.can_be_closed(item, audience.work) else Status.OPEN
     newest = sorted(work, key=lambda one: (-audience.since(one), one))
     finished = tuple(one for one in newest if is_done(one, state))
-    dropped = tuple(one for one in newest if ending(one, state) is Why.NOT_PLANNED)
-    needed = (one.item for one in audience.work.dependencies(item) if one.item not in work)
-    over = (one for one in needed if ending(one, state) not in (None, Why.UNMERGED))
+    dropped = tuple(one for one in newest if get_end_reason(one, state) is ReasonKind.NOT_PLANNED)
+    needed = (
+        one.item for one in audience.work.find_direct_dependencies(item) if one.item not in work
+    )
+    over = (one for one in needed if get_end_reason(one, state) not in (None, ReasonKind.UNMERGED))
     ended = (*finished, *dropped, *over)
     return Progress(
         status=status,

@@ -21,8 +21,8 @@ from bot.text.escape import inert
 from bot.text.plain import borrowed
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId
-from bot.work.endings import ending
-from bot.work.reasons import Why
+from bot.work.endings import get_end_reason
+from bot.work.reasons import ReasonKind
 
 FEW = 5
 """Rows of a short list; more are counted."""
@@ -98,10 +98,14 @@ class Report:
         )
 
     def _with_reason(self, item: IssueId, state: str) -> str:
-        return "not-planned" if ending(item, self._audience.state) is Why.NOT_PLANNED else state
+        return (
+            "not-planned"
+            if get_end_reason(item, self._audience.state) is ReasonKind.NOT_PLANNED
+            else state
+        )
 
     def _waits_for(self, item: IssueId) -> list[IssueId]:
-        return [one.item for one in self._audience.work.blockers(item)]
+        return [one.item for one in self._audience.work.find_blockers(item)]
 
     def _how(self, item: IssueId, statement: TheoryFact) -> str:
         """Marks a statement that does not name ``item`` itself."""

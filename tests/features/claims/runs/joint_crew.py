@@ -9,8 +9,8 @@ from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.record.clients import Ending
-from bot.work.order import open_items, sort_out
-from bot.work.status import Work, for_readers
+from bot.work.order import find_open_items, group_by_status
+from bot.work.status import Work, build_work_for_readers
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import RunHarness
 from tests.replica.harness import place, seeded_store
@@ -49,7 +49,7 @@ class JointHarness(RunHarness):
         )
 
     def standing(self, issue):
-        return for_readers(self.state, None).status(self.id(issue)).value
+        return build_work_for_readers(self.state, None).get_status(self.id(issue)).value
 
     def join(self, job, *, reports=True):
         """Push the commit of ``job``, and return its pull request. With polling, ecos has not read that yet."""
@@ -92,9 +92,9 @@ class JointHarness(RunHarness):
     def check_board(self):
         """The boards that are updated step by step say what a new model says."""
         for sees, board in self.claims.backlog._boards.items():
-            board.advance(self.state, self.now)
+            board.advance_to(self.state, self.now)
             work = Work(self.state, sees.__contains__, self.now)
-            assert board.sorted() == sort_out(open_items(work), work)
+            assert board.get_items_by_status() == group_by_status(find_open_items(work), work)
 
     def preview(self, **more):
         return self.run(self.request(OPERATOR, self.asking(**more), PREVIEW))

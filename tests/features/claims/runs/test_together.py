@@ -18,7 +18,7 @@ from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.deliveries import DELIVERIES
 from bot.state.feature_tables.holds import open_question
 from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_needed_pulls
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import PROFILE
 from tests.features.claims.runs.joint_crew import API, APP, WEB, JointHarness, short
@@ -100,7 +100,7 @@ def test_a_sub_plan_counts_once_all_its_work_has_joined():
     assert short(job) == later
     pull = crew.join(job)
     crew.settle()
-    assert not list(for_readers(crew.state, None).to_merge(crew.id(pull)))
+    assert not list(build_work_for_readers(crew.state, None).find_merge_dependencies(crew.id(pull)))
 
 
 def test_joining_an_open_pull_request_passes_the_limit_of_pull_requests():
@@ -131,7 +131,9 @@ def test_an_issue_that_would_close_a_cycle_waits_for_the_next_round(polls):
     for _ in range(3):
         crew.join(crew.job())
     assert "1 waiting for the next round" in crew.next().message
-    assert map_next_round(for_readers(crew.state, None)) == {crew.id(back): crew.id(crew.plan)}
+    assert map_next_round(build_work_for_readers(crew.state, None)) == {
+        crew.id(back): crew.id(crew.plan)
+    }
     crew.settle()
     crew.finish(acts.MergePull, API)
     job = crew.job()

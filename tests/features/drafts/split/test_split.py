@@ -18,9 +18,9 @@ from bot.record.draft import CrewFault, Engine
 from bot.record.policy import Policy
 from bot.state.feature_tables.approvals import SETTLING, approval_of
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
-from bot.work.plan import progress
+from bot.work.plan import compute_progress
 from bot.work.reasons import Status
-from bot.work.status import for_readers
+from bot.work.status import build_work_for_readers
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, policy
 from tests.replica.virtual import Course
@@ -67,7 +67,7 @@ class World(ReplicaHarness):
 
     def counts(self) -> tuple[int, int]:
         """The pieces of the plan, and those that have no item."""
-        found = progress(self.id(HERE), for_readers(self.state, None))
+        found = compute_progress(self.id(HERE), build_work_for_readers(self.state, None))
         return found.total, len(found.tasks)
 
 
@@ -133,7 +133,7 @@ def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue
     assert {"skill:rust", "agent-ready", "blocked"} == {*world.labels("FLUENCE#21")}
     assert approval_of(new, world.state) is not None
     assert policy_barrier(new, world.state) is None
-    assert for_readers(world.state, None).status(new) is Status.BLOCKED
+    assert build_work_for_readers(world.state, None).get_status(new) is Status.BLOCKED
     assert world.counts() == (5, 2)
     assert "Alerts on slow agents" not in world.shown(HERE)[0]
     assert "from the split of" in world.tell("/ecos why", where="FLUENCE#21")
@@ -316,11 +316,11 @@ def test_on_a_laptop_with_the_users_token_a_split_is_edited_filed_and_undone() -
     say("/ecos approve")
 
     first, second = laptop.id("WAZAA#32"), laptop.id("WAZAA#33")
-    work = for_readers(laptop.state, None)
-    assert (work.status(first), work.status(second)) == (Status.READY, Status.BLOCKED)
+    work = build_work_for_readers(laptop.state, None)
+    assert (work.get_status(first), work.get_status(second)) == (Status.READY, Status.BLOCKED)
     assert approval_of(first, laptop.state)
     assert [laptop.state.items[one].author.bot for one in (first, second)] == [True, True]
-    assert len(progress(laptop.id(HERE), work).tasks) == 2
+    assert len(compute_progress(laptop.id(HERE), work).tasks) == 2
 
     laptop.say("anna", "WAZAA#32", "I take this.")
     say("/ecos undo split")

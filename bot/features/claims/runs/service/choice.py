@@ -25,8 +25,8 @@ from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.repairs import Flaw, flaws
 from bot.text.skills import label_digest
 from bot.vocabulary import Instant, IssueId, RepoId
-from bot.work.graph import reached
-from bot.work.order import Selection
+from bot.work.graph import find_reachable
+from bot.work.order import ItemFilter
 from bot.work.reasons import Status
 from bot.work.status import Work
 
@@ -85,7 +85,7 @@ class Choice:
             work = Work(suppose_choice(caller, asked), work.sees, caller.ports.now())
         self.joint = JointChoice(work)
         repos = None if caller.works == caller.sees else caller.works
-        self._wanted = Selection(repos, only=self.issue)
+        self._wanted = ItemFilter(repos, only=self.issue)
         self.skills = tuple(sorted(map(label_digest, asked.skills)))
         self._named = {*skill_names(self._state), *self.skills}
         granted = self.skills if caller.for_terminal else ()
@@ -138,7 +138,7 @@ class Choice:
         if pull is None or flaws(pull, state) != [Flaw.DEPENDENCY_CHANGED]:
             return False
         graph = map_needed_repositories(plan, state)
-        repos = {item.repo, *reached(item.repo, graph.__getitem__)}
+        repos = {item.repo, *find_reachable(item.repo, graph.__getitem__)}
         running = self._running.intersection(list_run_members(plan, state))
         if any(issue.repo in repos for issue in running):
             return True
@@ -207,10 +207,10 @@ class Choice:
         reasons = Counter(ADVICE.get(self._reason(item)) for item in items)
         if any(self.why_not(item) is Obstacle.PAUSED for item in items):
             return Obstacle.PAUSED.value, _explained(Obstacle.PAUSED, self.budget, "")
-        held = found.having(Status.ON_HOLD)
+        held = found.list_with_status(Status.ON_HOLD)
         stopped = sum(need_of(item, self._state) is Need.STOPPED for item in held)
         reasons += Counter({ADVICE["stopped"]: stopped})
-        counts = found.counts() | {"on_hold": len(held) - stopped}
+        counts = found.count_by_status() | {"on_hold": len(held) - stopped}
         counts["blocked"] -= len(self._startable_issues)
         names = {"label": self._state.policy.agent_rules.label, "profile": self.budget.profile}
         names["retry"] = self._retry({item.repo for item in items})

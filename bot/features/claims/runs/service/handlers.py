@@ -203,7 +203,7 @@ class RunService:
         pull = deciding_pull(booking.item, caller.state)
         if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
             return None
-        if caller.work().status(item) is not Status.IN_REVIEW:
+        if caller.work().get_status(item) is not Status.IN_REVIEW:
             return None  # An outsider's pull request that is idle does not count.
         with suppress(Outage):  # The next heartbeat asks again.
             if pull.id.repo != item.repo or not is_runners(
@@ -384,9 +384,9 @@ def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None
     work = caller.work()
     if questions and not questions[-1].settled:
         return Ending.ASKED, "it asked a person"
-    if work.status(item) is Status.ON_HOLD:
+    if work.get_status(item) is Status.ON_HOLD:
         return Ending.STOPPED, "the issue is on hold"
-    if work.status(item) is Status.BLOCKED:
+    if work.get_status(item) is Status.BLOCKED:
         return Ending.BLOCKED, "the issue is blocked"
     member = MEMBERS.of(state).get(item)
     if member and find_closed_pull(member.plan, item.repo, state):

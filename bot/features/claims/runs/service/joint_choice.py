@@ -13,7 +13,11 @@ from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.visibility import may_know
 from bot.vocabulary import IssueId
-from bot.work.joint import list_basis, map_joint_plans, may_begin
+from bot.work.joint import (
+    can_begin_in_joint_run,
+    list_unmerged_prerequisites,
+    map_issues_to_joint_plans,
+)
 from bot.work.reasons import Status
 from bot.work.status import Work
 
@@ -26,7 +30,7 @@ class JointChoice:
 
     @cached_property
     def _plans(self) -> dict[IssueId, IssueId]:
-        return map_joint_plans(self._work)
+        return map_issues_to_joint_plans(self._work)
 
     def find_plan(self, issue: IssueId) -> IssueId | None:
         """Find the plan in whose run ``issue`` is worked on: the one that it has joined, or would join."""
@@ -42,15 +46,17 @@ class JointChoice:
         return [
             issue
             for issue, plan in self._plans.items()
-            if work.sees(issue.repo) and work.status(issue) is Status.BLOCKED
-            if may_begin(issue, plan, work)
+            if work.sees(issue.repo) and work.get_status(issue) is Status.BLOCKED
+            if can_begin_in_joint_run(issue, plan, work)
         ]
 
     def find_wait(self, issue: IssueId) -> Wait | None:
         """Find why ``issue`` does not begin in its run, although nothing blocks it there."""
         if (plan := self._plans.get(issue)) is None:
             return None
-        return find_wait(issue, plan, list_basis(issue, self._work), self._work.state)
+        return find_wait(
+            issue, plan, list_unmerged_prerequisites(issue, self._work), self._work.state
+        )
 
 
 def suppose_choice(caller: Caller, asked: types.Next) -> State:

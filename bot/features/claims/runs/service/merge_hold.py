@@ -5,7 +5,7 @@ from bot.state.feature_tables.joint_runs import list_members
 from bot.state.feature_tables.merges import is_held_for_merge, list_held_pulls
 from bot.state.model import State
 from bot.vocabulary import IssueId
-from bot.work.plan import contained
+from bot.work.plan import find_contained_work
 from bot.work.status import Work
 
 WAITS_TO_MERGE = "its pull request waits to be merged as it is"
@@ -22,4 +22,4 @@ def would_push_to_held_pull(item: IssueId, state: State, work: Work) -> bool:
     if any(is_held_for_merge(pull, state) for pull in closers(item, state)):
         return True
     plans = {member.plan for pull in held for member in list_members(pull, state).values()}
-    return any(item in contained(plan, work) for plan in plans)
+    return any(item in find_contained_work(plan, work) for plan in plans)

@@ -10,8 +10,8 @@ from bot.features.claims.runs.service.issue_text import digest_known_text, is_vo
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.run_requests import RunRequest, lacks_label
 from bot.vocabulary import IssueId
-from bot.work.joint import map_joint_plans
-from bot.work.plan import contained
+from bot.work.joint import map_issues_to_joint_plans
+from bot.work.plan import find_contained_work
 from bot.work.status import Work, is_workable
 
 
@@ -24,18 +24,18 @@ class RunsWithOtherPlan(UserMistake):
 
 
 def is_plan(item: IssueId, work: Work) -> bool:
-    return item in work.masters or bool(work.parts(item))
+    return item in work.masters or bool(work.find_parts(item))
 
 
 def list_issues_to_run(item: IssueId, work: Work) -> list[IssueId]:
     """List the open issues of a plan that have no parts themselves, or else just ``item``."""
-    items = contained(item, work) if is_plan(item, work) else (item,)
+    items = find_contained_work(item, work) if is_plan(item, work) else (item,)
     return [
         issue
         for issue in items
         if is_workable(issue, work.state)
         and issue not in work.masters
-        and not (issue != item and work.open_work(issue))
+        and not (issue != item and work.find_open_work(issue))
     ]
 
 
@@ -90,7 +90,7 @@ def check_together(caller: Caller, plan: IssueId) -> None:
     name = caller.name(plan)
     if not is_workable(plan, caller.state) or not is_plan(plan, work):
         raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
-    plans = map_joint_plans(work)
+    plans = map_issues_to_joint_plans(work)
     for issue in list_issues_to_run(plan, work):
         if (other := plans.get(issue, plan)) != plan:
             raise RunsWithOtherPlan(

@@ -10,7 +10,7 @@ from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_need
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, RepoId
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 
 
 async def list_siblings(caller: Caller, asked: types.ListSiblings) -> types.Siblings:
@@ -28,7 +28,9 @@ async def list_siblings(caller: Caller, asked: types.ListSiblings) -> types.Sibl
         if members and (known is None or known.is_open_pull):
             branches[pull.repo] = next(iter(members.values())).branch
     work = caller.work()
-    needed = _follow(issues, lambda issue: (need.item for need in work.dependencies(issue)))
+    needed = _follow(
+        issues, lambda issue: (need.item for need in work.find_direct_dependencies(issue))
+    )
     wanted = {name: await _find_repository(caller, name) for name in asked.named}
     for repo in sorted({issue.repo for issue in needed} & caller.sees):
         if repo in state.repositories and repo not in wanted.values():
@@ -61,7 +63,7 @@ def _follow(
     first: Iterable[IssueId], list_next: Callable[[IssueId], Iterable[IssueId]]
 ) -> list[IssueId]:
     """List ``first`` and all that can be reached from there."""
-    return sorted({item for start in first for item in (start, *reached(start, list_next))})
+    return sorted({item for start in first for item in (start, *find_reachable(start, list_next))})
 
 
 async def _find_repository(caller: Caller, name: str) -> RepoId | None:

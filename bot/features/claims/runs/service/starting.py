@@ -51,7 +51,7 @@ from bot.state.model import State
 from bot.state.repo_settings import settings_for
 from bot.state.visibility import may_know
 from bot.vocabulary import Duration, Index, Instant, IssueId, Language
-from bot.work.joint import list_basis, may_begin
+from bot.work.joint import can_begin_in_joint_run, list_unmerged_prerequisites
 
 MOST_DEPENDENCIES = 20
 UNSHOWN_PAUSE = Duration(30_000)
@@ -321,7 +321,9 @@ class Starter:
             call, closed=choice.closed, plan=choice.issue or choice.plan, skills=choice.skills
         )
         if pull is None and (plan := choice.joint.find_plan(item)):
-            call = replace(call, joint=plan, basis=tuple(list_basis(item, caller.work())))
+            call = replace(
+                call, joint=plan, basis=tuple(list_unmerged_prerequisites(item, caller.work()))
+            )
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
     async def _describe_job(
@@ -334,13 +336,13 @@ class Starter:
         name = str(caller.name(item))
         unmerged = [
             issue
-            for issue in list_basis(item, work)
+            for issue in list_unmerged_prerequisites(item, work)
             if issue.repo != item.repo and issue in MEMBERS.of(state)
         ]
         met = [
             dependency.item
-            for dependency in work.dependencies(item)
-            if not dependency.order and work.is_met(item, dependency)
+            for dependency in work.find_direct_dependencies(item)
+            if not dependency.order and work.is_dependency_met(item, dependency)
         ]
         needed = (
             str(caller.name(blocker))
@@ -405,7 +407,7 @@ class Starter:
 def _decide_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
     """Return the facts that the log would add for ``call``: none if it is refused."""
     claiming = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
-    is_unblocked = call.joint and may_begin(call.item, call.joint, caller.work())
+    is_unblocked = call.joint and can_begin_in_joint_run(call.item, call.joint, caller.work())
     if not is_unblocked and forbidden(claiming, caller.work(), is_runner=True):
         return ()
     return started(call, state, caller.ports.now()).facts

@@ -11,7 +11,7 @@ from bot.record.link import Link
 from bot.state.feature_tables.plans import ENTRIES
 from bot.text.markdown.blocks import line_at
 from bot.vocabulary import IssueId, Relation
-from bot.work.graph import reached
+from bot.work.graph import find_reachable
 
 
 def accept_waiting(
@@ -46,7 +46,7 @@ def list_unlinked(plan: IssueId, audience: Audience) -> Iterator[tuple[Link, str
     if source is None:
         return
     for item, blocker, words in LineSplitter(plan, source, {}, audience).list_awaited_items():
-        if blocker not in reached(item, audience.work.awaited):
+        if blocker not in find_reachable(item, audience.work.list_awaited_items):
             yield Link(item, Relation.DEPENDS_ON, blocker), words
 
 

@@ -75,7 +75,7 @@ class _Comparison:
     def list_rows(self) -> Iterator[tuple[IssueId, str]]:
         audience = self._audience
         say = TEXTS[audience.language]
-        for item in sorted(audience.work.parts(self._plan)):
+        for item in sorted(audience.work.find_parts(self._plan)):
             origin = self._read_origin(item)
             change = self._find_change(item, origin) if origin and origin.lines else None
             if change is None:
